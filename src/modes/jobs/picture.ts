@@ -127,5 +127,5 @@ function queueCaption(views: readonly NodeView[], policy: string): string | null
 
 function jobCaption(job: JobProgress | null, coordinators: readonly NodeView[]): string {
   if (job !== null) return `Job ${job.about}.`
-  return coordinators.some(({ state }) => state === 'live') ? 'The servers are idle.' : 'No coordinator is running to hand out tasks.'
+  return coordinators.some(({ state }) => state === 'live') ? 'No job is running.' : 'No coordinator is running to hand out tasks.'
 }

@@ -17,8 +17,8 @@ export function picture(world: World): Picture {
     arrows: falseVotes(world, seq),
     panels: [
       {
-        title: `Votes received (✗ conflicts). Needed: ${quorumOf(n) - 1} prepares, ${quorumOf(n)} commits`,
-        columns: ['pre-prepare', 'prepare', 'commit'],
+        title: 'Votes needed and received (✗ conflicts)',
+        columns: ['pre-prepare', `${quorumOf(n) - 1} prepares`, `${quorumOf(n)} commits`],
         rows: replicas.map((seen) => rowOf(world, seen, seq)),
       },
     ],

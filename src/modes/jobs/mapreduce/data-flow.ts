@@ -13,8 +13,8 @@ const MAX_ARROWS = 12
 /** Returns null if the last job had no inline input. */
 export function dataFlow(job: CoordinatorStatus | null, servers: readonly NodeView[]): Pick<Picture, 'tiers' | 'arrows' | 'panels'> | null {
   if (!job?.samples) return null
-  const samplesAt = (worker: EndpointId): WorkerSamples | null =>
-    asJobServerStatus(servers.find(({ id }) => id === worker)?.status)?.samples ?? null
+  const samplesAt = (worker: EndpointId): WorkerSamples | null | undefined =>
+    asJobServerStatus(servers.find(({ id }) => id === worker)?.status)?.samples
   const panels = dataPanels(job, job.samples, samplesAt)
   const maps = job.tasks.filter(({ kind }) => kind === 'map').flatMap(({ attempts }) => attempts)
   const reduces = job.tasks.filter(({ kind }) => kind === 'reduce').flatMap(({ attempts }) => attempts)

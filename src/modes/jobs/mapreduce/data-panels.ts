@@ -8,13 +8,13 @@ import { type JobSamples, SAMPLED_TASKS, type Sample, type SampledGroup, type Wo
 
 const MAX_ROW_ITEMS = 6
 const NOTHING: Sample<never> = { first: [], count: 0 }
-const GONE: PictureItem = { text: 'pairs are gone', style: 'bad' }
+const OUT_OF_REACH: PictureItem = { text: 'out of reach', style: 'bad' }
 
-/** `samplesAt` returns null for a worker that is down, so the data that is lost with it leaves the picture. */
+/** `samplesAt` returns undefined for a worker that reports no status, and null for one that has sampled nothing. */
 export function dataPanels(
   { tasks, execution }: CoordinatorStatus,
   { inputs, outputs }: JobSamples,
-  samplesAt: (worker: EndpointId) => WorkerSamples | null,
+  samplesAt: (worker: EndpointId) => WorkerSamples | null | undefined,
 ): readonly PicturePanel[] {
   const groupsOf = ({ attempts }: TaskStatus): Sample<SampledGroup> => {
     const found = attempts.flatMap(([id, worker, , state]) => {
@@ -33,7 +33,9 @@ export function dataPanels(
   return [
     panelOf('map', 'Map: each line becomes pairs', (task, at) => ({
       label: inputs[at] ?? '',
-      items: task.isDone && groupsOf(task) === NOTHING ? [GONE] : pairItems(groupsOf(task)),
+      items: task.attempts.some(([, worker, , state]) => state === 'done' && samplesAt(worker) === undefined)
+        ? [OUT_OF_REACH]
+        : pairItems(groupsOf(task)),
       note: noteOf(task),
     })),
     panelOf('reduce', 'Shuffle: the values of each key meet', (task) => ({
