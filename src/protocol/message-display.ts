@@ -18,6 +18,11 @@ export function isRoutineMessage({ display }: Displayed, from: EndpointId, to: E
   )
 }
 
+/** Whether a node refuses a request because it does not name the node's incarnation. A client's first write learns that, and is sent again. */
+export function isIncarnationRefusal({ type, code }: { readonly type?: unknown; readonly code?: unknown }): boolean {
+  return type === 'other-life' || (type === 'refusal' && code === 'other-life')
+}
+
 /** Returns a message's fields without its type, and with what travels as bytes decoded. */
 export function readableBody({ display }: Displayed, message: Message): object {
   const { type: _, ...body } = display?.readableMessage?.(message) ?? message

@@ -92,6 +92,13 @@ describe('the drawn steps', () => {
     expect(lacksRepeats).toBe(true)
   })
 
+  it("leave out the exchange in which a client learns a node's incarnation", () => {
+    const refusal = { ...send(1, 'n1', 'c1'), endsHandshake: true }
+    const log = logOf(send(0, 'c1', 'n1'), receive(0, 'n1'), refusal, receive(1, 'c1'), send(2, 'c1', 'n1'))
+    expect(drawnRunOf(log, ALL, false)).toMatchObject({ messages: [{ label: 'm2' }], lacksRepeats: false })
+    expect(drawnRunOf(log.slice(0, 3), ALL, false).messages).toHaveLength(2)
+  })
+
   it('have an arrow for each copy of a message, and a level one for a message from before the period', () => {
     const log = logOf(send(0, 'n1', 'n2'), receive(0, 'n2'), receive(0, 'n2'))
     expect(drawnRunOf(log, ALL, false).messages.map(({ send, receive }) => [send?.atMs, receive?.atMs])).toEqual([

@@ -73,17 +73,18 @@ export function drawnRunOf(log: readonly RunEvent[], period: Period, hasClocks: 
   const messages = builder.messages
     .filter(({ send, receive }) => kept.has(send) || kept.has(receive))
     .map((message) => (kept.has(message.send) ? message : { ...message, send: null }))
-  const lacksRepeats = events.some((event) => event.kind === 'send' && !sends.has(event.message))
+  const lacksRepeats = events.some((event) => event.kind === 'send' && (sends.get(event.message)?.label ?? event.label) !== event.label)
   return { steps, messages, lacksRepeats, lacksEarlierSteps: builder.steps.length > MAX_STEPS }
 }
 
 /** Returns the messages to draw, by their numbers. The last of a series stays, since it may be the one that succeeds, and has their count. */
 function drawnSendsIn(log: readonly RunEvent[]): ReadonlyMap<number, Send> {
   const arrived = new Set(log.flatMap((event) => (event.kind === 'receive' ? event.message : [])))
+  const handshakes = handshakesIn(log, arrived)
   let phase = 0
   const sends = log.flatMap((event) => {
     if (!('message' in event)) phase++
-    return event.kind === 'send' ? { ...event, phase, arrives: arrived.has(event.message) } : []
+    return event.kind === 'send' && !handshakes.has(event) ? { ...event, phase, arrives: arrived.has(event.message) } : []
   })
   const series = groupBy(sends, ({ phase, process, to, label, arrives }) => [phase, process, to, label, arrives].join())
   const drawn = [...series.values()].flatMap((equal) => {
@@ -91,6 +92,17 @@ function drawnSendsIn(log: readonly RunEvent[]): ReadonlyMap<number, Send> {
     return equal.length <= MAX_REPEATS ? equal : [equal[0] as Send, { ...last, label: `${last.label} ×${equal.length}` }]
   })
   return new Map(drawn.map((send) => [send.message, send]))
+}
+
+/** The exchange in which a client learns a node's incarnation explains nothing, unless its reply is lost. */
+function handshakesIn(log: readonly RunEvent[], arrived: ReadonlySet<number>): ReadonlySet<Send | undefined> {
+  const requests = new Map<string, Send>()
+  const handshakes = new Set<Send | undefined>()
+  for (const send of log.filter((event) => event.kind === 'send')) {
+    requests.set(`${send.process} ${send.to}`, send)
+    if (send.endsHandshake && arrived.has(send.message)) handshakes.add(send).add(requests.get(`${send.to} ${send.process}`))
+  }
+  return handshakes
 }
 
 class StepBuilder {

@@ -1,10 +1,13 @@
 /** Records the events of a run that a space-time diagram shows: the messages that are not routine, the operations and the faults. */
+
 import { formatCompletion, formatInvocation } from '../../checkers/explain/verdict-format.ts'
 import type { FaultEvent, HistoryEvent } from '../../history/event-types.ts'
 import type { Run } from '../../lab/run/run.ts'
 import { DepartureReader } from '../../lab/sampling/departure-sampler.ts'
 import { isUserClient, PROBE } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
+import { isIncarnationRefusal } from '../../protocol/message-display.ts'
+import { messagesOfDatagram } from '../../runtime/node/wire/datagram-summary.ts'
 import { readSendTimestamp } from '../../runtime/node/wire/envelope.ts'
 import type { ObservedDatagram, RunObserver } from '../../runtime/process/run-observer.ts'
 import type { RecordedRun } from '../run/recorded-run.ts'
@@ -75,7 +78,8 @@ export class EventLog implements RunObserver {
     this.#numbers.set(nameOf(from, to, bytes), message)
     const [oldest] = this.#numbers.keys()
     if (this.#numbers.size > MAX_RUN_EVENTS) this.#numbers.delete(oldest as string)
-    this.#add({ kind: 'send', process: from, to, message, label })
+    const endsHandshake = isUserClient(to) && messagesOfDatagram(bytes, 1).some(isIncarnationRefusal)
+    this.#add({ kind: 'send', process: from, to, message, label, ...(endsHandshake && { endsHandshake }) })
     if (this.#absent.get(to) === 'crash') this.#add({ kind: 'loss', message })
   }
 

@@ -5,8 +5,15 @@ import type { EndpointId } from '../../protocol/machine.ts'
 export const MAX_RUN_EVENTS = 4_000
 
 export type RunEventBody =
-  /** `message` numbers the messages of the session. */
-  | { readonly kind: 'send'; readonly process: EndpointId; readonly to: EndpointId; readonly message: number; readonly label: string }
+  /** `message` numbers the messages of the session. `endsHandshake` marks a reply that only tells a client the node's incarnation. */
+  | {
+      readonly kind: 'send'
+      readonly process: EndpointId
+      readonly to: EndpointId
+      readonly message: number
+      readonly label: string
+      readonly endsHandshake?: true
+    }
   | { readonly kind: 'receive'; readonly process: EndpointId; readonly message: number }
   | { readonly kind: 'loss'; readonly message: number }
   | {

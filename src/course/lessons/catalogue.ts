@@ -13,7 +13,7 @@ import { EnvironmentFailure } from '../../util/io/environment-errors.ts'
 import { plural } from '../../util/plural.ts'
 import { estimateLessonMs } from './duration-estimates.ts'
 import { isOfTheme, isOfWeek } from './lesson-lookup.ts'
-import { pathsOf, suggestedOrder } from './paths.ts'
+import { type ListedPath, pathsOf, suggestedOrder } from './paths.ts'
 import type { NextLesson } from './player/state.ts'
 import { type LessonProgress, learntOf } from './progress-store.ts'
 
@@ -163,16 +163,18 @@ export function weekOrThemeLines(
 ): readonly string[] | null {
   const next = nextLesson(lessons, null)
   const rowsOfWeek = (title: string | undefined): readonly string[] => (title === undefined ? [] : weekRows(lessons, title, course))
-  const paths = pathsOf(lessons)
-  const isOnPath = paths.some((path) => path.lessons.some(({ name }) => name === next?.name))
-  const rows =
-    query === 'paths' || (query === null && isOnPath)
-      ? paths.flatMap((path, at) => [...(at === 0 ? [] : ['']), path.title, ...rowsOf(path.lessons)])
-      : query === null
-        ? rowsOfWeek(lessons.find(({ name }) => name === next?.name)?.week ?? lessons[0]?.week)
-        : /^\d+$/.test(query)
-          ? rowsOfWeek(lessons.find((lesson) => isOfWeek(lesson, query))?.week)
-          : themeRows(lessons, query)
+  const rowsOfQuery = (): readonly string[] => {
+    if (query === 'paths') return pathRows(pathsOf(lessons))
+    if (query !== null)
+      return /^\d+$/.test(query) ? rowsOfWeek(lessons.find((lesson) => isOfWeek(lesson, query))?.week) : themeRows(lessons, query)
+    const paths = pathsOf(lessons)
+    const current = paths.find((path) => path.lessons.some(({ name }) => name === next?.name))
+    if (current === undefined) return rowsOfWeek(lessons.find(({ name }) => name === next?.name)?.week ?? lessons[0]?.week)
+    // The prompt's screen has no room for both paths.
+    const others = paths.flatMap((path) => (path === current ? [] : `${path.title}: type "learn paths"`))
+    return at === 'prompt' ? [...pathRows([current]), ...others] : pathRows(paths)
+  }
+  const rows = rowsOfQuery()
   if (rows.length === 0) return null
   const challenges = lessons.filter((lesson) => lesson.best !== undefined && isOfTheme(lesson, query ?? ''))
   if (nextLesson(challenges, null) !== null) return [...rows, '', ...progressSummary(challenges, at)]
@@ -189,6 +191,10 @@ export function weekOrThemeLines(
     ),
     ...progressSummary(lessons, at),
   ]
+}
+
+function pathRows(paths: readonly ListedPath<LessonInfo>[]): readonly string[] {
+  return paths.flatMap(({ title, lessons }, at) => [...(at === 0 ? [] : ['']), title, ...rowsOf(lessons)])
 }
 
 export function themesOf(lessons: readonly LessonInfo[]): readonly string[] {

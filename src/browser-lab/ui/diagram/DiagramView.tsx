@@ -19,7 +19,7 @@ const create = h as CreateElement<ComponentChild>
 const WHOLE_RUN: Period = { fromMs: 0, untilMs: Number.POSITIVE_INFINITY }
 const FONT_PX = { min: 12, max: 24, perWidth: 1 / 52 }
 /** The height of a row, and the width of the cell for pauses, in em. A narrow diagram has no such cell. */
-const ROW_EM = { min: 1.5, max: 3.2 }
+const ROW_EM = { min: 1.5, max: 4.6 }
 const WHEN_EM = 3.6
 /** The clients at the edges have the longest labels, so a wide diagram gives its margins more than a column's share. */
 const MARGIN_SHARES = 1.3

@@ -5,11 +5,13 @@ import type { EndpointId } from '../../../protocol/machine.ts'
 import type { PictureScene } from '../../messages.ts'
 import { type CaptionLine, heldTexts, labelLine } from './node-look.ts'
 
+const MAX_WORDS_LENGTH = 24
+
 /** Returns the captions with the client's answer, from the fullest to the shortest. There are none before its first request. */
 export function answerCaptionsOf(id: EndpointId, scene: PictureScene): readonly (readonly CaptionLine[])[] {
   const request = scene.requests?.find(({ client }) => client === id)
   if (request === undefined) return []
-  const answer = answerLine(request.answer as Answer | null)
+  const answer = answerLine(request)
   const choices = [[requestLine(request), answer, ...contextLine(request)], [answer, ...contextLine(request)], [answer]]
   return choices.map((lines) => [...labelLine(id, scene), ...lines])
 }
@@ -37,7 +39,8 @@ function contextLine({ clock }: RequestScene): readonly CaptionLine[] {
   return clock === undefined ? [] : [{ text: `context ${clock}`, short: clock, tone: 'plain' }]
 }
 
-function answerLine(answer: Answer | null): CaptionLine {
+function answerLine(request: RequestScene): CaptionLine {
+  const answer = request.answer as Answer | null
   if (answer === null) return { text: 'waiting', tone: 'warn' }
   const { status, code, value, siblings = [], isReport } = answer
   if (status === 'unknown' && code === 'timeout') return { text: '→ no answer', short: 'no answer', tone: 'warn' }
@@ -45,6 +48,9 @@ function answerLine(answer: Answer | null): CaptionLine {
     const text = code === undefined ? status : `${status}: ${code}`
     return { text: `→ ${text}`, short: `→ ${status}`, tone: status === 'unknown' ? 'warn' : 'bad' }
   }
+  // A `commit` that is held at a stage is answered with `ok` too, so its words must say what happened.
+  if (request.key === undefined && typeof answer.text === 'string' && answer.text.length <= MAX_WORDS_LENGTH && answer.text !== '')
+    return { text: `→ ${answer.text}`, tone: 'strong' }
   if (value === undefined || isReport === true || value?.includes('\n')) return { text: '→ ok', tone: 'good' }
   if (siblings.length > 1) return { text: `→ ${siblings.join(' | ')}`, short: `${siblings.length} versions`, tone: 'strong' }
   return { text: `→ ${value ?? 'none'}`, short: value ?? 'none', tone: 'strong' }

@@ -1,7 +1,9 @@
 /** Chooses the messages that the first screen shows at once, and those that it keeps hidden until asked for. */
+
 import { messagesOfOperation, RELATIONS, type Relation } from '../../../events/causality/operation-messages.ts'
 import { type TracedMessage, tracedMessageOf } from '../../../events/causality/traced-message.ts'
 import { isClient } from '../../../protocol/endpoint-ids.ts'
+import { isIncarnationRefusal } from '../../../protocol/message-display.ts'
 import { parseJsonObject } from '../../../util/io/json-lines.ts'
 import type { Focus } from './focus.ts'
 import { BEFORE_FAILURE_NS, type FocusEvents } from './focus-events.ts'
@@ -10,8 +12,6 @@ export const MAX_SHOWN_MESSAGES = 32
 const MAX_HIDDEN_MESSAGES = 200
 /** More messages than this would push the nodes' reports and the faults off the first screen, and are all hidden. */
 const MAX_MESSAGES_BESIDE_REPORTS = 6
-/** The type or code with which a node refuses a request that does not name its present incarnation. */
-const OTHER_INCARNATION = 'other-life'
 
 export interface SelectedMessages {
   readonly shown: readonly TracedMessage[]
@@ -49,16 +49,15 @@ function firstMessages(all: readonly TracedMessage[], { toNs }: FocusEvents): Se
 /** A client's first write to a node only learns the node's incarnation, and is then sent again. That exchange explains nothing. */
 function withoutHandshakes(messages: readonly TracedMessage[]): readonly TracedMessage[] {
   const handshakes = new Set<TracedMessage | undefined>()
-  for (const refusal of messages.filter(isIncarnationRefusal)) {
+  for (const refusal of messages.filter(endsHandshake)) {
     const request = messages.findLast(({ from, to, left }) => from === refusal.to && to === refusal.from && left <= refusal.time)
     handshakes.add(refusal).add(request)
   }
   return messages.filter((message) => !handshakes.has(message))
 }
 
-function isIncarnationRefusal({ to, type, body, fate }: TracedMessage): boolean {
-  if (!isClient(to) || fate !== 'passed') return false
-  return type === OTHER_INCARNATION || (type === 'refusal' && parseJsonObject(body)?.code === OTHER_INCARNATION)
+function endsHandshake({ to, type, body, fate }: TracedMessage): boolean {
+  return isClient(to) && fate === 'passed' && isIncarnationRefusal({ type, code: parseJsonObject(body)?.code })
 }
 
 function relatedMessages({ operations }: Focus, messages: readonly TracedMessage[]): ReadonlyMap<TracedMessage, Relation> {
