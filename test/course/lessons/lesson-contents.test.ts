@@ -24,7 +24,16 @@ test('every lesson has a task, a question with a reason for each wrong choice, a
       .toBe(true)
     expect.soft(wrong.length > 0 && wrong.every(({ why }) => why !== undefined), `${file}: reasons`).toBe(true)
     expect.soft(heading, file).toMatchObject({ kind: 'heading', text: 'The rule' })
-    expect.soft(rule?.kind === 'prose' && rule.text.trim().split(/[.!?]\s+/), file).toHaveLength(1)
+    expect
+      .soft(
+        rule?.kind === 'prose' &&
+          rule.text
+            .replace(/<!--.*-->/, '')
+            .trim()
+            .split(/[.!?]\s+/),
+        file,
+      )
+      .toHaveLength(1)
   }
 })
 
