@@ -377,6 +377,8 @@ export interface ModeDisplay {
   readonly messageLabels?: ReadonlyMap<string, string>
   /** Returns a message for a reader: with its encoded parts decoded, and without padding. */
   readableMessage?(message: Message): Message
+  /** Says in a few words what a message carries. The space-time diagram shows that in place of its type, unless it is null. */
+  describeContents?(message: Message): string | null
   /** Returns the clock inside an operation's opaque `context`, or null if it has none. */
   readableContext?(key: string, context: string): string | null
   /** Formats an event of `node` as one line for the user, or returns null for an event that only views use. */

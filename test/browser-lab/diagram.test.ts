@@ -87,7 +87,7 @@ describe('the drawn steps', () => {
     const { messages, lacksRepeats } = drawnRunOf(logOf(...retries), ALL, false)
     expect(messages.map(({ label, isLost }) => [label, isLost])).toEqual([
       ['write', true],
-      ['write ×9', true],
+      ['write (no. 9)', true],
     ])
     expect(lacksRepeats).toBe(true)
   })

@@ -77,7 +77,7 @@ export function drawnRunOf(log: readonly RunEvent[], period: Period, hasClocks: 
   return { steps, messages, lacksRepeats, lacksEarlierSteps: builder.steps.length > MAX_STEPS }
 }
 
-/** Returns the messages to draw, by their numbers. The last of a series stays, since it may be the one that succeeds, and has their count. */
+/** Returns the messages to draw, by their numbers. The last of a series stays, since it may be the one that succeeds, and has its number in the series. */
 function drawnSendsIn(log: readonly RunEvent[]): ReadonlyMap<number, Send> {
   const arrived = new Set(log.flatMap((event) => (event.kind === 'receive' ? event.message : [])))
   const handshakes = handshakesIn(log, arrived)
@@ -89,7 +89,7 @@ function drawnSendsIn(log: readonly RunEvent[]): ReadonlyMap<number, Send> {
   const series = groupBy(sends, ({ phase, process, to, label, arrives }) => [phase, process, to, label, arrives].join())
   const drawn = [...series.values()].flatMap((equal) => {
     const last = equal.at(-1) as Send
-    return equal.length <= MAX_REPEATS ? equal : [equal[0] as Send, { ...last, label: `${last.label} ×${equal.length}` }]
+    return equal.length <= MAX_REPEATS ? equal : [equal[0] as Send, { ...last, label: `${last.label} (no. ${equal.length})` }]
   })
   return new Map(drawn.map((send) => [send.message, send]))
 }

@@ -72,13 +72,15 @@ export class EventLog implements RunObserver {
     if (this.#isBusy || from === PROBE || to === PROBE) return
     this.#credit--
     const messages = this.#reader.read({ from, to, bytes, sentMs: 0, dueMs: 0, isDropped: false }, [])
-    const label = messages.find(({ isRoutine }) => !isRoutine)?.label
-    if (label === undefined) return
+    const at = messages.findIndex(({ isRoutine }) => !isRoutine)
+    if (at < 0) return
+    const body = messagesOfDatagram(bytes, at + 1)[at]
+    const label = (body && this.#cluster.mode.display?.describeContents?.(body)) ?? messages[at]?.label ?? ''
     const message = this.#sentCount++
     this.#numbers.set(nameOf(from, to, bytes), message)
     const [oldest] = this.#numbers.keys()
     if (this.#numbers.size > MAX_RUN_EVENTS) this.#numbers.delete(oldest as string)
-    const endsHandshake = isUserClient(to) && messagesOfDatagram(bytes, 1).some(isIncarnationRefusal)
+    const endsHandshake = isUserClient(to) && isIncarnationRefusal(body ?? {})
     this.#add({ kind: 'send', process: from, to, message, label, ...(endsHandshake && { endsHandshake }) })
     if (this.#absent.get(to) === 'crash') this.#add({ kind: 'loss', message })
   }

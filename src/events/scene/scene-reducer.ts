@@ -89,7 +89,9 @@ function applyEvent(scene: Scene, event: KnownEvent): Partial<Scene> {
         kind: event.type,
         text: event.command ?? event.text ?? event.type,
       }
-      return { marks: appendBounded(scene.marks, mark, MAX_KEPT.marks), faultCount: scene.faultCount + (event.type === 'fault' ? 1 : 0) }
+      const faultCount = scene.faultCount + (event.type === 'fault' ? 1 : 0)
+      const requests = scene.requests?.map((request) => (request.answer === null ? request : { ...request, isEarlier: true as const }))
+      return { marks: appendBounded(scene.marks, mark, MAX_KEPT.marks), faultCount, ...(requests && { requests }) }
     }
     case 'command':
       return applyCommand(scene, event)

@@ -60,6 +60,8 @@ export interface CommandScene {
 export interface RequestScene extends CommandScene, ClientRequest {
   /** The number of faults before it. */
   readonly faultCount: number
+  /** Set once a fault or a repair has followed the answer, which then says nothing about the present. */
+  readonly isEarlier?: true
 }
 
 export interface Scene extends VerdictScene {

@@ -24,6 +24,7 @@ import { predictDynamoHealth } from './view/health-prediction.ts'
 import { asDynamoStatus } from './view/inspect-reply-types.ts'
 import { dynamoLiveChecks } from './view/live-convergence-checks.ts'
 import { DynamoLiveInvariants } from './view/live-invariants.ts'
+import { describeContents } from './view/message-contents.ts'
 import { dynamoCounters } from './view/metrics.ts'
 import { fetchAllKeys } from './view/node-queries.ts'
 import { joinedNodesOf, placementOf } from './view/ring-from-statuses.ts'
@@ -128,6 +129,7 @@ export const dynamo: MachineMode = {
     messageLabels: MESSAGE_LABELS,
     routineMessages: [gossipWithoutNews, 'map', 'ping', 'pong', 'ping-for-me', 'silence', 'sync-roots', 'sync-differ'],
     readableMessage: readableDynamoMessage,
+    describeContents,
     readableContext,
     counters: dynamoCounters,
     statusRow: dynamoStatusRow,

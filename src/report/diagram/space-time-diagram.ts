@@ -65,6 +65,8 @@ export interface Diagram<Node> extends Columns {
 const ARROW_GAP = 5
 const LOST_GAP = 14
 export const LABEL_GAP = 7
+/** An arrow without an event at its end stops short by this share of a column, so that nobody takes it to have arrived. */
+const SHORTFALL = 0.35
 
 const GLYPHS: Readonly<Partial<Record<EventKind, string>>> = {
   ...{ crash: '✖', restart: '▲', fault: '▼', sleep: '▼', timer: '◆' },
@@ -165,7 +167,8 @@ function arrowOf<Node>(h: CreateElement<Node>, diagram: Diagram<Node>, arrow: Di
   const [x1, x2] = [columnOf(diagram, from), columnOf(diagram, to)]
   if (x1 === null || x2 === null) return null
   const start = x1 === x2 ? x1 - LOST_GAP : x1
-  const end = x2 - Math.sign(x2 - start) * (arrives ? ARROW_GAP : LOST_GAP)
+  const shortfall = x1 === x2 ? 0 : (SHORTFALL * diagram.width) / diagram.processes.length
+  const end = x2 - Math.sign(x2 - start) * (arrives ? ARROW_GAP : Math.max(LOST_GAP, lastRow > firstRow ? 0 : shortfall))
   const y2 = lastRow > firstRow ? '100%' : arrives ? 0 : '0.75em'
   const style = `grid-row:${firstRow + 1}/${Math.max(lastRow, firstRow + 1) + 1}`
   const line = h(

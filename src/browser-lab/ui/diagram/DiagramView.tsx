@@ -20,7 +20,7 @@ const WHOLE_RUN: Period = { fromMs: 0, untilMs: Number.POSITIVE_INFINITY }
 const FONT_PX = { min: 12, max: 24, perWidth: 1 / 52 }
 /** The height of a row, and the width of the cell for pauses, in em. A narrow diagram has no such cell. */
 const ROW_EM = { min: 1.5, max: 4.6 }
-const WHEN_EM = 3.6
+const WHEN_EM = 4.6
 /** The clients at the edges have the longest labels, so a wide diagram gives its margins more than a column's share. */
 const MARGIN_SHARES = 1.3
 const NARROW_PX = 560
@@ -120,8 +120,9 @@ function notesOf(run: DrawnRun, views: readonly View[], processes: readonly Endp
     views.includes('vectors') && `Vector clocks [${processes}] of the drawn messages.`,
     views.includes('chain') && 'Purple: what happened before the ringed event.',
     views.includes('replies') && 'Purple: the replies that a node had when it decided.',
-    run.lacksRepeats && '× counts repeats, of which a few are drawn.',
+    run.messages.some(({ receive, isLost }) => receive === null && !isLost) && 'Dotted: has not arrived.',
+    run.lacksRepeats && 'Of many equal messages, the first and last are drawn.',
     run.lacksEarlierSteps && 'Earlier events are not drawn.',
   ].filter((note) => note !== false)
-  return notes.length === 0 ? ['Time runs downwards.'] : notes
+  return notes.length === 0 ? ['Time runs downwards. A message is named where it arrives.'] : notes
 }

@@ -39,7 +39,7 @@ export function describeDiagram({ run, views, shownMs, chosen, ...room }: Diagra
       ...{ ...(placed.get(step) as PlacedStep), kind: step.kind, process: step.process },
       classes: classesOf({ ...looksOf(step), told: step.text !== '', chosen: past !== null && step === chosen }),
       attributes: { 'data-step': at, 'data-process': step.process ?? undefined, role: 'img', 'aria-label': sentenceOf(step, run) },
-      when: pauseMs < LONG_PAUSE_MS || room.whenWidth === 0 ? null : `+${(pauseMs / 1_000).toFixed(1)} s`,
+      when: pauseMs < LONG_PAUSE_MS || room.whenWidth === 0 ? null : `${(pauseMs / 1_000).toFixed(1)} s later`,
     }
   })
   const arrows = run.messages.map((message): DiagramArrow => {

@@ -11,7 +11,7 @@ const MAX_WORDS_LENGTH = 24
 export function answerCaptionsOf(id: EndpointId, scene: PictureScene): readonly (readonly CaptionLine[])[] {
   const request = scene.requests?.find(({ client }) => client === id)
   if (request === undefined) return []
-  const answer = answerLine(request)
+  const answer = request.isEarlier ? asEarlier(answerLine(request)) : answerLine(request)
   const choices = [[requestLine(request), answer, ...contextLine(request)], [answer, ...contextLine(request)], [answer]]
   return choices.map((lines) => [...labelLine(id, scene), ...lines])
 }
@@ -37,6 +37,10 @@ function requestLine({ f, key = '', value = '' }: RequestScene): CaptionLine {
 
 function contextLine({ clock }: RequestScene): readonly CaptionLine[] {
   return clock === undefined ? [] : [{ text: `context ${clock}`, short: clock, tone: 'plain' }]
+}
+
+function asEarlier({ text, short = text }: CaptionLine): CaptionLine {
+  return { text: `${text} (earlier)`, short, tone: 'dim' }
 }
 
 function answerLine(request: RequestScene): CaptionLine {

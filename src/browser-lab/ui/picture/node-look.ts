@@ -140,9 +140,12 @@ function copyLine({ id }: NodeScene, { copies, keys }: PictureScene): CaptionLin
   const value = copies?.held.find(([holder]) => holder === id)?.[1]
   if (copies === null || value === undefined) return []
   const versions = copies.versions?.[id] ?? []
-  const siblings = versions.length + (versions[0]?.older ?? 0)
+  // A write that was retried at another coordinator is two versions of one value, which a read returns once.
+  const values = [...new Set(versions.map((version) => version.value))]
+  const siblings = values.length + (versions[0]?.older ?? 0)
   if (siblings > 1) return [{ ...line(`${copies.key}: ${siblings} versions`, 'warn'), short: `${siblings} versions` }]
-  if (value !== null) return [{ ...line(`${copies.key} = ${value}`, 'plain'), short: value }]
+  const only = versions.length > 1 ? (values[0] ?? null) : value
+  if (only !== null) return [{ ...line(`${copies.key} = ${only}`, 'plain'), short: only }]
   const isReplica = keys.find(({ key }) => key === copies.key)?.homes.includes(id) ?? true
   return isReplica ? [{ ...line(`${copies.key} = none`, 'dim'), short: 'none' }] : []
 }
