@@ -67,3 +67,11 @@ it("seats c0 in the gap of a lesson's partition only if it has sent a request si
   }
   expect([isSeated(0), isSeated(1)]).toEqual([false, true])
 })
+
+it('marks an answer as earlier once a repair follows it, but not one that comes afterwards', () => {
+  const ask = (time, client) => ({ time, type: 'command', text: 'get a', author: 'person', request: { client, f: 'get', key: 'a' } })
+  const answer = (sinceNs) => ({ time: 9, type: 'answer', command: 'get a', sinceNs, answer: { status: 'ok', value: 'x' } })
+  const events = [ask(1, 'c1'), ask(2, 'c2'), answer(1), { time: 9, type: 'undone', text: 'heal' }, answer(2)]
+  const { requests } = events.reduce(reduceScene, emptyScene('raft', []))
+  expect(requests.map(({ isEarlier }) => isEarlier)).toEqual([true, undefined])
+})

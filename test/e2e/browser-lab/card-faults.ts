@@ -6,7 +6,9 @@ const PHONE = { width: 390, height: 664 }
 
 async function faultsAt(page, viewport) {
   await page.setViewportSize(viewport)
-  await page.waitForFunction(() => document.querySelector('.picture .footer').getBoundingClientRect().bottom <= innerHeight)
+  await page.waitForFunction(
+    () => document.querySelector('.picture .footer, .diagram-footer').getBoundingClientRect().bottom <= innerHeight,
+  )
   await page.evaluate(() => new Promise((drawn) => requestAnimationFrame(() => requestAnimationFrame(drawn))))
   const { faults, count } = await page.evaluate(labelFaults)
   const card = await page.locator('.lesson-panel').getAttribute('data-card')

@@ -1,12 +1,17 @@
-/** Finds the labels of the picture that are cut, too small, or overlap something. It runs in the browser. */
+/** Finds the labels of the picture or the diagram that are cut, too small, or overlap something. It runs in the browser. */
 export function labelFaults() {
-  const picture = document.querySelector('.picture')
+  const picture = document.querySelector('.picture, .space-time .rows')
   const frame = picture.getBoundingClientRect()
   const walker = document.createTreeWalker(picture, NodeFilter.SHOW_TEXT)
   const labels = []
   while (walker.nextNode()) {
     const { data: text, parentElement: element } = walker.currentNode
-    if (text.trim() === '' || element.closest('title, .motion, .tools') || !element.checkVisibility({ visibilityProperty: true })) continue
+    if (
+      text.trim() === '' ||
+      element.closest('title, .motion, .tools, .spot > i') ||
+      !element.checkVisibility({ visibilityProperty: true })
+    )
+      continue
     const range = document.createRange()
     range.selectNode(walker.currentNode)
     const scale = element.getScreenCTM ? Math.hypot(element.getScreenCTM().a, element.getScreenCTM().b) : 1

@@ -1,7 +1,7 @@
-/** Looks at each card of the lessons for beginners, on a laptop and on a phone. */
+/** Looks at each card of the two paths, on a laptop and on a phone. */
 import { readFileSync } from 'node:fs'
 import { beforeAll, expect, it } from 'vitest'
-import { FIRST_PATH } from '../../../src/course/lessons/paths.ts'
+import { FIRST_PATH, SECOND_PATH } from '../../../src/course/lessons/paths.ts'
 import { describeInChromium } from '../chromium.ts'
 import { opened, writePage } from './built-page.ts'
 import { cardFaults, LAPTOP } from './card-faults.ts'
@@ -13,14 +13,16 @@ const untilCard = (page, index) =>
   takeLesson(page, { onCard: (main) => main === 'next' && page.evaluate((at) => splitbrain.state.lesson.index >= at, index) })
 const leftOf = async (page, selector) => (await page.locator(selector).boundingBox()).x
 
-describeInChromium('the first path', (visit) => {
+const LESSONS = [...FIRST_PATH.lessons, ...SECOND_PATH.lessons]
+
+describeInChromium('the two paths', (visit) => {
   let url: string
   beforeAll(async () => {
-    url = await writePage(FIRST_PATH.lessons)
+    url = await writePage(LESSONS)
   })
   const inLesson = (name, look) => visit(`${url}#lesson=${name}`, look, { ...CALM, viewport: LAPTOP })
 
-  it.each(FIRST_PATH.lessons)('%s has no label that is cut, too small or overlapping', { timeout: TEST_MS }, (name) =>
+  it.each(LESSONS)('%s has no label that is cut, too small or overlapping', { timeout: TEST_MS }, (name) =>
     inLesson(name, async (page) => {
       const faults = []
       const onCard = async (main) => {

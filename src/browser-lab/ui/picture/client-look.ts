@@ -36,7 +36,7 @@ function requestLine({ f, key = '', value = '' }: RequestScene): CaptionLine {
 }
 
 function contextLine({ clock }: RequestScene): readonly CaptionLine[] {
-  return clock === undefined ? [] : [{ text: `context ${clock}`, short: clock, tone: 'plain' }]
+  return clock === undefined ? [] : [{ text: `new context ${clock}`, short: clock, tone: 'plain' }]
 }
 
 function asEarlier({ text, short = text }: CaptionLine): CaptionLine {
