@@ -92,6 +92,12 @@ describe('the drawn steps', () => {
     expect(lacksRepeats).toBe(true)
   })
 
+  it('leave out retransmissions that wait on a held link, but not the part of a broadcast that does', () => {
+    const retries = [0, 1, 2].map((at) => send(at, 'n1', 'n3', 'ship'))
+    const log = logOf(...retries, [send(3, 'n1', 'n2', 'ship'), send(4, 'n1', 'n3', 'ship')], receive(3, 'n2'))
+    expect(drawnRunOf(log, ALL, false).messages.map(({ to }) => to)).toEqual(['n3', 'n2', 'n3'])
+  })
+
   it("leave out the exchange in which a client learns a node's incarnation", () => {
     const refusal = { ...send(1, 'n1', 'c1'), endsHandshake: true }
     const log = logOf(send(0, 'c1', 'n1'), receive(0, 'n1'), refusal, receive(1, 'c1'), send(2, 'c1', 'n1'))

@@ -62,7 +62,7 @@ export function eventsIn(log: readonly RunEvent[], { fromMs, untilMs }: Period):
 /** A logical clock counts a receive and the send that it causes as two events. Without clocks they share a step, which saves room. */
 export function drawnRunOf(log: readonly RunEvent[], period: Period, hasClocks: boolean): DrawnRun {
   const events = eventsIn(log, period)
-  const sends = drawnSendsIn(log)
+  const sends = drawnSendsIn(log, queuedRepeatsIn(log.filter(({ atMs }) => atMs <= period.untilMs)))
   const builder = new StepBuilder(hasClocks)
   for (const event of events) {
     if (!('message' in event)) builder.add(event)
@@ -78,13 +78,15 @@ export function drawnRunOf(log: readonly RunEvent[], period: Period, hasClocks: 
 }
 
 /** Returns the messages to draw, by their numbers. The last of a series stays, since it may be the one that succeeds, and has its number in the series. */
-function drawnSendsIn(log: readonly RunEvent[]): ReadonlyMap<number, Send> {
+function drawnSendsIn(log: readonly RunEvent[], queued: ReadonlySet<Send>): ReadonlyMap<number, Send> {
   const arrived = new Set(log.flatMap((event) => (event.kind === 'receive' ? event.message : [])))
   const handshakes = handshakesIn(log, arrived)
   let phase = 0
   const sends = log.flatMap((event) => {
     if (!('message' in event)) phase++
-    return event.kind === 'send' && !handshakes.has(event) ? { ...event, phase, arrives: arrived.has(event.message) } : []
+    return event.kind === 'send' && !handshakes.has(event) && !queued.has(event)
+      ? { ...event, phase, arrives: arrived.has(event.message) }
+      : []
   })
   const series = groupBy(sends, ({ phase, process, to, label, arrives }) => [phase, process, to, label, arrives].join())
   const drawn = [...series.values()].flatMap((equal) => {
@@ -92,6 +94,17 @@ function drawnSendsIn(log: readonly RunEvent[]): ReadonlyMap<number, Send> {
     return equal.length <= MAX_REPEATS ? equal : [equal[0] as Send, { ...last, label: `${last.label} (no. ${equal.length})` }]
   })
   return new Map(drawn.map((send) => [send.message, send]))
+}
+
+/** Returns the retransmissions that wait behind an equal message, as on a held link. One of a broadcast that reaches others is none. */
+function queuedRepeatsIn(log: readonly RunEvent[]): ReadonlySet<Send> {
+  const ended = new Set(log.flatMap((event) => (event.kind === 'receive' || event.kind === 'loss' ? event.message : [])))
+  const sends = log.filter((event) => event.kind === 'send')
+  const broadcastOf = ({ process, atMs, label }: Send): string => [process, atMs, label].join()
+  const passed = new Set(sends.filter(({ message }) => ended.has(message)).map(broadcastOf))
+  const waiting = sends.filter(({ message }) => !ended.has(message))
+  const repeats = [...groupBy(waiting, ({ process, to, label }) => [process, to, label].join()).values()].flatMap((equal) => equal.slice(1))
+  return new Set(repeats.filter((send) => !passed.has(broadcastOf(send))))
 }
 
 /** The exchange in which a client learns a node's incarnation explains nothing, unless its reply is lost. */

@@ -115,6 +115,8 @@ function SizedPicture({
   // biome-ignore lint/correctness/useExhaustiveDependencies: the dependencies are the layer's properties.
   const still = useMemo(() => <StillLayer {...layer} />, Object.values(layer))
 
+  // A sample of messages shows that there is traffic. On a card at rest it would only cover labels.
+  const hasFrozenSample = moment.stillMs !== undefined && scene.slowMotion === undefined
   const subject = popover?.subject
   const context = { scene, flights: animation.flights, labNs: moment.labNs }
   return (
@@ -126,7 +128,7 @@ function SizedPicture({
       onKeyDown={({ key }) => key === 'Escape' && close()}
     >
       {still}
-      {showsCluster && (
+      {showsCluster && !hasFrozenSample && (
         <Motion {...{ animation, seating, isStill, open }} selected={subject?.kind === 'message' ? subject.flight.key : null} />
       )}
       {isReadOnly && showsCluster && (
