@@ -102,7 +102,9 @@ describeInChromium('a challenge in the page', (visit) => {
 
   it('shows why its set-up has failed, and offers no move', { timeout: TEST_MS }, async () => {
     const file = join(freshFolder(), 'broken.md')
-    writeFileSync(file, readFileSync(`labs/${NAME}.md`, 'utf8').replace('> put seat free w=3', '> get seat\nnever-written'))
+    // `page` refuses a key that cannot win, but has no solution to play in a handout.
+    const handout = await runBuilt(['mark', '--blank', NAME], '', freshFolder())
+    writeFileSync(file, handout.out.replace('> put seat free w=3', '> get seat\nnever-written'))
     await visit(
       await writePage([file]),
       async (page) => {
