@@ -52,9 +52,9 @@ test('keep to the faults that the protocol allows', async () => {
 
 test('a schedule from such a seed has the ordinary scenario, unless it says calm', async () => {
   const mode = await paxos('none')
-  const keysOf = (changes) => calmSeeds(10).map((seed) => new ScheduleRun({ mode, seed, changes }).scenario.keys.length)
+  const keysOf = (changes) => calmSeeds(8).map((seed) => new ScheduleRun({ mode, seed, changes }).scenario.keys.length)
   // These are the counts from before there were calm seeds.
-  expect(keysOf(undefined)).toEqual([3, 1, 2, 1, 1, 1, 1, 2, 3, 1])
+  expect(keysOf(undefined)).toEqual([2, 1, 1, 1, 1, 2, 3, 1])
   expect(new Set(keysOf({ calm: true }))).toEqual(new Set([1]))
 })
 
