@@ -3,6 +3,7 @@ import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { itemRows, widthOfItems } from '../../../src/browser-lab/ui/picture/items.ts'
 import { layOutCaptions } from '../../../src/browser-lab/ui/picture/labels/caption-layout.ts'
+import { placeLinkCaption } from '../../../src/browser-lab/ui/picture/labels/places.ts'
 import { Room } from '../../../src/browser-lab/ui/picture/labels/room.ts'
 import { seatingOf } from '../../../src/browser-lab/ui/picture/layout/seating.ts'
 import { letteredSides, sideName } from '../../../src/browser-lab/ui/picture/network.ts'
@@ -37,6 +38,16 @@ it('puts a label on the first free point', () => {
   ]
   expect(room.place('yes', font, [seating.processes.get('n1'), { x: 0, y: 10 }, free])).toEqual(free)
   expect(room.place('no', font, [free, { x: 30, y: 30 }])).toEqual({ x: 30, y: 30 })
+  expect(room.place('maybe', font, [{ x: 30, y: 31 }])).toEqual({ x: 30, y: expect.closeTo(43.6) })
+})
+
+it('puts the caption of a short link beside its badge', () => {
+  const mark = { x: 210, y: 200 }
+  const route = { start: { x: 210, y: 190 }, control: mark, end: { x: 210, y: 210 }, cutAt: 0.5 }
+  const seating = { ...seatingOf(scene(), [], STAGE, 17), processes: new Map([['n2', { x: 210, y: 235, radius: 20 }]]) }
+  const { x, y } = placeLinkCaption('only n1 → n2', route, mark, true, seating, new Room(seating))
+  expect(y).toBeCloseTo(mark.y)
+  expect(Math.abs(x - mark.x)).toBeGreaterThan(60)
 })
 
 it('keeps rows of items within their width, and counts the rest', () => {

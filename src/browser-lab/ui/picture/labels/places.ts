@@ -9,6 +9,8 @@ import type { Room } from './room.ts'
 const ARROW_EM = 0.82
 const LINK_EM = 0.78
 const MIN_LINK_PX = 11
+/** The side of the square that a link's badge keeps free. */
+const BADGE_EM = 1.3
 /** Other places along a route, as fractions of its way. */
 const FRACTIONS = [0.65, 0.35, 0.75, 0.25]
 
@@ -39,9 +41,12 @@ export function placeArrowLabel(text: string, route: Route, lane: number, em: nu
 /** With `hasBadge`, the caption stands below the link's mark. */
 export function placeLinkCaption(text: string, route: Route, mark: Point, hasBadge: boolean, { em, centre }: Seating, room: Room): Point {
   const font = { px: Math.max(MIN_LINK_PX, LINK_EM * em), isBold: true }
-  const usual = { x: mark.x, y: mark.y + (hasBadge ? 1.3 * em : 0) }
+  const side = BADGE_EM * em
+  if (hasBadge) room.take([{ x: mark.x - side / 2, y: mark.y - side / 2, width: side, height: side }])
+  const usual = { x: mark.x, y: mark.y + (hasBadge ? side : 0) }
   const along = FRACTIONS.map((fraction) => placeOn(route, fraction))
   const inwards = [0.3, 0.6].map((share) => between(usual, centre, share))
-  const beside = [3, -3].map((right) => placeOn(route, 0.5, right * em))
-  return room.place(text, font, [usual, ...along, ...inwards, ...beside])
+  const aside = textWidth(text, font) / 2 + side
+  const beside = [aside, -aside].map((right) => placeOn(route, 0.5, right))
+  return room.place(text, font, [usual, ...along, ...beside, ...inwards])
 }

@@ -32,11 +32,12 @@ export class Room {
     return isOnStage && !this.#discs.some((disc) => touches(box, disc)) && ![...this.#labels].some((label) => overlap(box, label))
   }
 
-  /** Centres a text on the first of the points that is free, or else on the first, and returns that point. */
+  /** Centres a text on the first free point, and returns it. The fallbacks are a line below or above each point, then the first. */
   place(text: string, font: Font, points: readonly [Point, ...Point[]]): Point {
     const [width, height] = [textWidth(text, font), LETTER_HEIGHT * font.px]
     const boxAt = ({ x, y }: Point): Box => ({ x: x - width / 2, y: y - height / 2, width, height })
-    const { x, y } = points.find((point) => this.isFree(boxAt(point))) ?? points[0]
+    const nearby = points.flatMap(({ x, y }) => [height, -height].map((down) => ({ x, y: y + down })))
+    const { x, y } = [...points, ...nearby].find((point) => this.isFree(boxAt(point))) ?? points[0]
     this.take([boxAt({ x, y })])
     return { x, y }
   }
