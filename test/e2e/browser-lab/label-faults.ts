@@ -20,7 +20,10 @@ export function labelFaults() {
     for (const { left, right, top, bottom } of range.getClientRects())
       labels.push({ text, element, px, left, right, top: (top + bottom) / 2 - 0.4 * px, bottom: (top + bottom) / 2 + 0.4 * px })
   }
-  const overlap = (a, b) => a.left < b.right - 1 && b.left < a.right - 1 && a.top < b.bottom && b.top < a.bottom
+  // The part of a label that its cell replaces with an ellipsis is reported as cut, and covers nothing.
+  const visibleRight = ({ element, right }) =>
+    getComputedStyle(element).textOverflow === 'ellipsis' ? Math.min(right, element.getBoundingClientRect().right) : right
+  const overlap = (a, b) => a.top < b.bottom && b.top < a.bottom && a.left < visibleRight(b) - 1 && b.left < visibleRight(a) - 1
   const isInside = (a, b) => a.left >= b.left - 1 && a.right <= b.right + 1 && a.top >= b.top - 1 && a.bottom <= b.bottom + 1
   const bodies = [...picture.querySelectorAll('.cluster .body')]
   const coversBody = (label, body) => {
