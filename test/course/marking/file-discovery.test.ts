@@ -1,7 +1,7 @@
 import { mkdirSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { findSubmissions, type SubmissionFile } from '../../../src/course/marking/submissions/file-discovery.ts'
+import { findSubmissions, LABS_AND_LINKS, type SubmissionFile } from '../../../src/course/marking/submissions/file-discovery.ts'
 import { seedFromFileName } from '../../../src/course/marking/submissions/submission-preparation.ts'
 import { workFingerprint } from '../../../src/course/marking/submissions/work-fingerprint.ts'
 import { papers } from './submission-fixtures.ts'
@@ -32,6 +32,7 @@ it('students with no markable file are still listed', () => {
     'ann: it is a folder without a .md file',
     'cem: it is a folder without a .md file',
   ])
+  expect(findSubmissions([folder], [], LABS_AND_LINKS).at(-1)?.content).toMatchObject({ ok: false, why: expect.stringContaining('link') })
   expect(students(findSubmissions([papers({ 'ada.md': 'a', 'pictures/one.png': '' })], ['key.md']))).toEqual(['ada'])
 })
 

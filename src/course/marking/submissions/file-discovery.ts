@@ -151,7 +151,8 @@ function readContent(path: string, { extension, repair, takesLinks }: Submission
   const stats = statOf(path)
   if (stats === null) return refuse(PLACEHOLDERS.dangling, 'it is a broken symbolic link')
   if (typeof stats === 'string') return unreadable(stats)
-  if (stats.isDirectory()) return refuse(PLACEHOLDERS.folder(extension), `it is a folder without a ${extension} file`)
+  if (stats.isDirectory())
+    return refuse(PLACEHOLDERS.folder(extension), `it is a folder without a ${extension} file${takesLinks ? ' or a link to a run' : ''}`)
   // Reading a pipe or a device could block forever.
   if (!stats.isFile()) return refuse(PLACEHOLDERS.special, 'it is not a regular file')
   const textName = `${sanitiseLine(basename(stemOf(path)))}${extension}`
