@@ -1,6 +1,7 @@
 /** Tests how labels find room. In Node, a character is 0.6 em wide. */
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
+import { overlap } from '../../../src/browser-lab/ui/picture/geometry.ts'
 import { itemRows, widthOfItems } from '../../../src/browser-lab/ui/picture/items.ts'
 import { layOutCaptions } from '../../../src/browser-lab/ui/picture/labels/caption-layout.ts'
 import { placeLinkCaption } from '../../../src/browser-lab/ui/picture/labels/places.ts'
@@ -39,6 +40,18 @@ it('puts a label on the first free point', () => {
   expect(room.place('yes', font, [seating.processes.get('n1'), { x: 0, y: 10 }, free])).toEqual(free)
   expect(room.place('no', font, [free, { x: 30, y: 30 }])).toEqual({ x: 30, y: 30 })
   expect(room.place('maybe', font, [{ x: 30, y: 31 }])).toEqual({ x: 30, y: expect.closeTo(43.6) })
+})
+
+it('keeps the captions of four processes apart, although the edges of a narrow stage push them inwards', () => {
+  const ids = IDS.slice(0, 4)
+  const nodes = Object.fromEntries(ids.map((id) => [id, { holds: ['10:00 staff', '11:00 lab'] }]))
+  const shown = scene({ nodes: scene().nodes.slice(0, 4), picture: { nodes } })
+  for (let width = 300; width <= 500; width += 10) {
+    const seating = seatingOf(shown, [], { width, height: 550 }, 17)
+    const boxes = [...layOutCaptions(shown, seating, new Room(seating))].flatMap(([id, { items }]) => items.map((box) => ({ ...box, id })))
+    const covered = boxes.filter((box) => boxes.some((other) => other.id !== box.id && overlap(box, other)))
+    expect(covered, `${width} px`).toEqual([])
+  }
 })
 
 it('puts the caption of a short link beside its badge', () => {

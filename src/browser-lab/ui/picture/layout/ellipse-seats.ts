@@ -56,7 +56,8 @@ export function ellipseSeating(cast: Cast, size: Size, em: number): Seating {
       }
 
       const outwards = Math.min(point.x, size.width - point.x)
-      const width = Math.min(12 * em, nearest, 2.5 * outwards)
+      // A caption at the stage's edge moves inwards, and must still end before half the way to its neighbour.
+      const width = Math.min(12 * em, nearest, 2.5 * outwards, outwards + nearest / 2 - 0.3 * em)
       const grows = unit.y < 0.01 ? 'up' : 'down'
       const y = point.y + (grows === 'up' ? -captionGap : captionGap)
       return [id, { ...point, radius, caption: { x: point.x, y, anchor: 'middle', grows, width, lines } }]
