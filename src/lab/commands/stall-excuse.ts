@@ -145,8 +145,9 @@ async function stallEffectSince({ run, signal }: CommandScope, fromNs: number): 
   // A simulated computer never stalls, and the wait below would change its runs.
   if (labComputer().simulation() !== null) return null
   const toNs = run.clock.nowNs()
-  // A stall is reported only after its end, and that of the relay only on request.
+  // A stall is reported only after its end, from a `setImmediate`, and that of the relay only on request.
   await abortableDelay(2 * STALL_REPORT_DELAY_MS, signal)
+  await new Promise((resolve) => setImmediate(resolve))
   await run.pollHost()
   const failoverMs = effectTimeMs(run)
   const timeoutMs = Math.min(PROBE_TIMEOUT_MS, run.mode.health.failureTimeoutMs?.(run.settings) ?? PROBE_TIMEOUT_MS)

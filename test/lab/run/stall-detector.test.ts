@@ -21,7 +21,7 @@ function watch(clock?: { speed: number; dilationLagMs: number }): ThreadStall[] 
   onTestFinished(
     watchStalls(
       (stall) => stalls.push(stall),
-      () => clock,
+      () => clock && { ...clock, nowNs: () => nowMs * 1e6 },
     ),
   )
   return stalls
@@ -85,6 +85,15 @@ test('a suspension that begins before the report of a shorter stall is still one
   expect(stalls.at(-1)).toMatchObject({ ms: 2_000, stopped: true })
 })
 
+test('a stall keeps the time of its end if another one delays its report', async () => {
+  const stalls = watch({ speed: 1, dilationLagMs: 0 })
+  const endMs = nowMs + TICK_MS + 2_000
+  tickAt(endMs)
+  signalAt(endMs + 4_000)
+  await reports()
+  expect(stalls).toMatchObject([{ ms: 2_000, endNs: endMs * 1e6 }])
+})
+
 test.for([0, 0.5, 1])('a suspension at speed %d keeps that speed if the clock resumes before the report', async (speedWhileStopped) => {
   const clock = { speed: speedWhileStopped, dilationLagMs: 0 }
   const stalls = watch(clock)
@@ -92,7 +101,7 @@ test.for([0, 0.5, 1])('a suspension at speed %d keeps that speed if the clock re
   clock.speed = 1
   signalAt(nowMs + 150)
   await reports()
-  expect(stalls).toEqual([{ ms: 2_000, stopped: true, labMs: 2_000 * speedWhileStopped }])
+  expect(stalls).toMatchObject([{ ms: 2_000, stopped: true, labMs: 2_000 * speedWhileStopped }])
 })
 
 test('the lab time of a stall leaves out how long time has waited', async () => {

@@ -7,7 +7,7 @@ import { perComputer } from '../../../util/per-computer.ts'
 
 const TICK_MS = 25
 const STALL_MS = 50
-/** `watchStalls` reports a stall within this time after its end. */
+/** `watchStalls` notices a stall within this time after its end, and reports it from the next `setImmediate`. */
 export const STALL_REPORT_DELAY_MS = 2 * TICK_MS
 /** A sleeping computer or a paused virtual machine sends no signal. It shows as a stall this long, with almost no processor time used. */
 const MIN_UNSIGNALLED_PAUSE_MS = 10_000
@@ -19,6 +19,8 @@ export interface ThreadStall {
   readonly stopped: boolean
   /** The lab time that passed meanwhile. */
   readonly labMs: number
+  /** The lab time at its end. The report comes much later if the thread stalls again while it reads its waiting input. */
+  readonly endNs: number
 }
 
 const thread = perComputer(() => ({
@@ -48,8 +50,8 @@ export async function withoutStallReport<T>(work: () => Promise<T>): Promise<T> 
   }
 }
 
-type LabClock = Pick<RunClock, 'speed' | 'dilationLagMs'>
-const HOST_CLOCK: LabClock = { speed: 1, dilationLagMs: 0 }
+type LabClock = Pick<RunClock, 'speed' | 'dilationLagMs' | 'nowNs'>
+const HOST_CLOCK: LabClock = { speed: 1, dilationLagMs: 0, nowNs: () => performance.now() * 1e6 }
 
 /** Reports each stall of this thread after it ends. `clock` returns the lab's current clock. Returns a function that stops watching. */
 export function watchStalls(onStall: (stall: ThreadStall) => void, clock: () => LabClock | undefined = () => undefined): () => void {
@@ -84,6 +86,7 @@ export function watchStalls(onStall: (stall: ThreadStall) => void, clock: () => 
     if (wasIdle) thread.continuedMs = nowMs
     // The speed is read now, because a clock that ctrl-Z stopped may run again by the time of the report.
     const labMs = Math.max(0, ms - Math.max(0, lagMs - lagBeforeMs)) * labClock.speed
+    const endNs = labClock.nowNs()
     // Defer the report until it is known whether the process was suspended: Node delivers SIGCONT only after it has run the timers.
     immediate = setImmediate(() => {
       // A signal that the previous stall explains counts again only after a longer wait, since that wait is the likelier suspension.
@@ -91,7 +94,7 @@ export function watchStalls(onStall: (stall: ThreadStall) => void, clock: () => 
       const hasSignal = thread.signalledMs - (nowMs - ms) >= (isExplained ? previous.ms : 0)
       previous = { ms, reportedMs: performance.now() }
       lacksSignal = wasIdle && !hasSignal
-      onStall({ ms, stopped: wasIdle || hasSignal, labMs })
+      onStall({ ms, stopped: wasIdle || hasSignal, labMs, endNs })
     })
   }, TICK_MS)
   return () => {

@@ -10,14 +10,14 @@ export class StallLog {
   #outageEndNs = Number.NEGATIVE_INFINITY
 
   onEvent(event: LabEvent): void {
-    const { type, time, which, state, ms } = event
-    if (type === 'stall' && typeof ms === 'number') this.#stalls.push(stallOf(event, time))
+    const { type, time, which, state, ms, endNs = time } = event
+    if (type === 'stall' && typeof ms === 'number') this.#stalls.push(stallOf(event, Number(endNs)))
     if (this.#stalls.length > MAX_STALLS) this.#stalls.shift()
     if (type === 'health' && which === 'predicted')
       this.#outageEndNs = state === 'unhealthy' ? Number.POSITIVE_INFINITY : Math.min(this.#outageEndNs, time)
   }
 
-  /** Returns the stalls that were reported from this time on. */
+  /** Returns the stalls that ended from this time on. */
   since(ns: number): readonly Stall[] {
     return this.#stalls.filter(({ time }) => time >= ns)
   }

@@ -16,11 +16,11 @@ export class StallReporter {
     this.#ending = ending
   }
 
-  onLabStall({ ms, stopped, labMs }: ThreadStall): void {
+  onLabStall({ ms, stopped, labMs, endNs }: ThreadStall): void {
     if (this.#ending.aborted) return
     if (stopped) this.#lastPauseMs = ms
     const text = stopped ? `the lab or your computer was suspended for ${(ms / 1000).toFixed(1)} s` : formatStall(ms, 'the lab')
-    this.#events.emit('stall', text, { where: 'lab', ms, labMs, ...(stopped && { stopped }) })
+    this.#events.emit('stall', text, { where: 'lab', ms, labMs, endNs, ...(stopped && { stopped }) })
   }
 
   onNodeStall(node: EndpointId, { ms, labMs }: Pick<ThreadStall, 'ms' | 'labMs'>): void {
