@@ -10,6 +10,8 @@ import { COMMAND, freshFolder } from '../built-cli-runner.ts'
 
 /** The stall begins with the first request that names this key. */
 export const STALL_KEY = 'stall-now'
+/** A request for this key begins the stall and is not sent. A slow link alone may still deliver an answer before a busy lab sees the timeout. */
+export const UNANSWERED_KEY = `${STALL_KEY}-unanswered`
 /** The OS ignores SIGTSTP in an orphaned process group, so a shell with job control gives the lab a group of its own. */
 const AS_JOB = 'set -m; "$@" & set +m; wait $!'
 
@@ -19,8 +21,9 @@ let isDone = !require('node:worker_threads').isMainThread
 for (const [prototype, name] of [[require('node:dgram').Socket.prototype, 'send'], [require('node:net').Socket.prototype, 'write']]) {
   const send = prototype[name]
   prototype[name] = function (bytes, ...more) {
-    const result = send.call(this, bytes, ...more)
-    if (isDone || (name === 'write' && this.remotePort === undefined) || !Buffer.from(bytes).includes('${STALL_KEY}')) return result
+    const isOther = isDone || (name === 'write' && this.remotePort === undefined) || !Buffer.from(bytes).includes('${STALL_KEY}')
+    if (isOther) return send.call(this, bytes, ...more)
+    const result = Buffer.from(bytes).includes('${UNANSWERED_KEY}') || send.call(this, bytes, ...more)
     isDone = true
     require('node:fs').writeFileSync('pid', String(process.pid))
     process.kill(process.pid, '${signal}')

@@ -1,12 +1,13 @@
 /** Suspends `splitbrain run` in the middle of a block, with and without warning. */
 import { expect, test } from 'vitest'
 import { exit } from '../../../src/util/exit-code-table.ts'
-import { runStalled, STALL_KEY } from './stalled-lab.ts'
+import { runStalled, STALL_KEY, UNANSWERED_KEY } from './stalled-lab.ts'
 
 /** The suspension outlasts both the lab's limit and the timeout of its read. */
 const LIMIT_S = 10
 const READ = `get ${STALL_KEY}`
-const SLOW_READ = ['link c0 | n1 delay=300ms', `${READ} timeout=8s`]
+const SLOW_LINK = 'link c0 | n1 delay=300ms'
+const SLOW_READ = [SLOW_LINK, `${READ} timeout=8s`]
 
 async function runSuspended(signal: NodeJS.Signals, steps: readonly string[], flags: readonly string[] = []) {
   const front = ['mode: raft', 'nodes: 1', `limit: ${LIMIT_S}s`]
@@ -27,7 +28,12 @@ test.concurrent.for([
 test.concurrent.for([
   ['ctrl-Z uses up neither a timeout nor the limit', 'SIGTSTP', [...SLOW_READ, '=none'], exit.passed],
   ['a pause without warning does not use up the limit', 'SIGSTOP', [READ, 'wait 2s', 'wait 500ms'], exit.passed],
-  ['a timeout during a pause without warning is no verdict', 'SIGSTOP', [...SLOW_READ, '=none'], exit.unknown],
+  [
+    'a timeout during a pause without warning is no verdict',
+    'SIGSTOP',
+    [SLOW_LINK, `get ${UNANSWERED_KEY} timeout=8s`, '=none'],
+    exit.unknown,
+  ],
 ] as const)('in real time, %s', async ([, signal, steps, expected]) => {
   const { exitCode, out } = await runSuspended(signal, steps, ['--real-time'])
   expect(exitCode, out).toBe(expected)

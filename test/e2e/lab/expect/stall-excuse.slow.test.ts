@@ -2,13 +2,13 @@
 import { describe, expect, test } from 'vitest'
 import { exit } from '../../../../src/util/exit-code-table.ts'
 import { describeWith } from '../../../needs.ts'
-import { runStalled, STALL_KEY } from '../stalled-lab.ts'
+import { runStalled, STALL_KEY, UNANSWERED_KEY } from '../stalled-lab.ts'
 
 const STALL_MS = 3_000
 const RAFT = ['mode: raft', 'nodes: 3', 'real-time: true']
 const READY = ['expect healthy within 30s', 'put city Oslo timeout=30s']
 const SLOW_LINK = 'link c0 | all delay=100ms'
-const TIMEOUT = `put ${STALL_KEY} 1 timeout=1s`
+const TIMEOUT = `put ${UNANSWERED_KEY} 1 timeout=1s`
 /** Stalls the lab soon after the next command has begun. */
 const STALL_SOON = [`after 100ms get ${STALL_KEY} as=c1 timeout=30s &`, '=*']
 const STALL_NOW = [`get ${STALL_KEY} timeout=30s`, '=*']
