@@ -47,6 +47,28 @@ describeInChromium('the two paths', (visit) => {
     }),
   )
 
+  it('counts text behind an ellipsis as cut, and the same text without one as an overlap', { timeout: TEST_MS }, () =>
+    inLesson(FIRST_PATH.lessons[0], async (page) => {
+      await untilCard(page, 0)
+      const faultsWith = async (overflow) => {
+        await page.evaluate((style) => {
+          const div = (cssText, ...children) => {
+            const element = document.createElement('div')
+            element.style.cssText = cssText
+            element.append(...children)
+            return element
+          }
+          const cell = div(`flex: none; display: block; width: 40px; white-space: nowrap; ${style}`, 'a long value')
+          cell.className = 'entry'
+          document.querySelector('.picture').replaceChildren(div('display: flex; padding: 50px; font-size: 14px', cell, div('', 'next')))
+        }, overflow)
+        return (await page.evaluate(labelFaults)).faults
+      }
+      expect(await faultsWith('overflow: hidden; text-overflow: ellipsis')).toEqual(['cut: a long value'])
+      expect(await faultsWith('overflow: visible; text-overflow: clip')).toEqual(['cut: a long value', 'overlap: a long value and next'])
+    }),
+  )
+
   it('begins with few controls, highlights what a card names, and shows all on request', { timeout: TEST_MS }, () =>
     inLesson('election/first-leader', async (page) => {
       await opened(page)

@@ -38,7 +38,7 @@ export function placeArrowLabel(text: string, route: Route, lane: number, em: nu
   return room.place(text, arrowFont(em), [usual, ...onShaft, ...beside])
 }
 
-/** With `hasBadge`, the caption stands below the link's mark. */
+/** With `hasBadge`, it reserves the badge's room at the link's mark, and prefers the place below it. */
 export function placeLinkCaption(text: string, route: Route, mark: Point, hasBadge: boolean, { em, centre }: Seating, room: Room): Point {
   const font = { px: Math.max(MIN_LINK_PX, LINK_EM * em), isBold: true }
   const side = BADGE_EM * em
