@@ -4,21 +4,15 @@ import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { describeWith } from '../../../needs.ts'
 import { freshFolder, runBuilt } from '../../built-cli-runner.ts'
-import { LONG, runWith } from './failover-suite-runner.ts'
+import { LONG } from './failover-suite-runner.ts'
+import { APP, FAILS, LISTING, outcomeOf, runFailover } from './own-reader.ts'
 
-const APP = join(import.meta.dirname, 'fixtures/own-reader-app.mjs')
 const DEEP = { ...LONG, tags: 'deep' }
-const LISTING = { request: 'GET /orders', pages: 'none', within: '1s' }
 const BY_ID = 'GET /orders/{id}'
 const RECOVERED = 'expect recovered within 20s'
 const LOAD = ['load start clients=4 rate=40/s timeout=25s', RECOVERED]
 const RESTART = [...LOAD, 'restart n1', RECOVERED, 'load stop']
 const FAILOVER = [...LOAD, 'let old = primary', 'kill primary', 'expect primary != $old within 60s', RECOVERED, 'load stop']
-
-function outcomeOf(code: number, suite) {
-  const verdict = [...suite.verdicts, ...suite.checks].findLast(({ name }) => name === 'read-recovers')?.verdict
-  return { code, verdict, causes: (suite.diagnoses ?? []).map(({ cause }) => cause) }
-}
 
 async function runLab(env: object, steps: readonly string[], { nodes = 1, ...keys }: Record<string, unknown> = {}) {
   const dir = freshFolder()
@@ -31,7 +25,6 @@ async function runLab(env: object, steps: readonly string[], { nodes = 1, ...key
   return { out, outcome: outcomeOf(code, JSON.parse(readFileSync(join(dir, 'result.json'), 'utf8')).suites[0]) }
 }
 
-const FAILS = { code: 1, verdict: 'invalid', causes: ['read-fails'] }
 const PASSES = { code: 0, verdict: undefined, causes: [] }
 const fails = { READER: 'fails' }
 
@@ -84,28 +77,9 @@ describeWith('redis', 'a read is not blamed', () => {
   })
 })
 
-for (const store of ['postgres', 'redis'])
-  describeWith(store, `the failover suite of ${store}`, () => {
-    const run = async (lab: string, env: object) => {
-      const { code, suites, rows, output } = await runWith(APP, [`${store}/${lab}`], ['--strict'], { env, read: LISTING })
-      return { output, outcome: { ...outcomeOf(code, suites[0]), recovered: rows[0].recovered } }
-    }
-
-    for (const [lab, READER] of [
-      ['1-crash', 'fails'],
-      ['2-cut', 'fails'],
-      ['4-demotion', 'fails'],
-      ['5-restart', 'lazy'],
-      ['8-all-down', 'fails'],
-    ] as const)
-      it(`fails ${lab} with the reader "${READER}"`, lab === '1-crash' && store === 'postgres' ? LONG : DEEP, async () => {
-        const { output, outcome } = await run(lab, { READER })
-        expect(outcome, output).toEqual({ ...FAILS, recovered: 'no' })
-      })
-
-    for (const lab of ['2-cut', '5-restart', '8-all-down'])
-      it(`passes ${lab} with a cached read that connects again`, DEEP, async () => {
-        const { output, outcome } = await run(lab, { READER: 'reconnects', CACHE: '1' })
-        expect(outcome, output).toMatchObject({ code: 0, causes: [], recovered: 'yes' })
-      })
+describeWith('postgres', 'the failover suite of postgres', () => {
+  it('fails 1-crash with the reader "fails"', LONG, async () => {
+    const { output, outcome } = await runFailover('postgres/1-crash', { READER: 'fails' })
+    expect(outcome, output).toEqual({ ...FAILS, recovered: 'no' })
   })
+})
