@@ -27,6 +27,16 @@ describe('a lost write is reported with the read that misses it', () => {
       'c1 add 5 -> 5 @ 0-10\nc2 add 5 -> 10 @ 20-30\nc4 add 2 @ 0-\nc3 get -> 7 @ 40-50',
       '2 confirmed adds make 10',
     ],
+    [
+      'adds after a put, under a later add',
+      'c1 put 10 @ 0-5\nc1 add 5 -> 15 @ 10-15\nc2 add 1 -> 11 @ 20-30\nc3 get -> 11 @ 40-50',
+      '2 confirmed adds make 16',
+    ],
+    [
+      'adds after a delete',
+      'c1 add 9 -> 9 @ 0-2\nc1 del @ 3-5\nc1 add 5 -> 5 @ 10-15\nc2 add 1 -> 1 @ 20-30\nc3 get -> 1 @ 40-50',
+      '2 confirmed adds make 6',
+    ],
     ['subtraction', 'c1 add -5 -> -5 @ 0-10\nc2 add -5 -> -5 @ 0-10\nc3 get -> -5 @ 40-50', '2 confirmed adds make -10'],
     [
       'seen in between, gone at last',
@@ -60,6 +70,10 @@ describe('no write is lost when', () => {
     ['a read in between was stale', 'c1 put A @ 0-10\nc2 put B @ 20-30\nc3 get -> A @ 32-33\nc3 get -> B @ 40-50'],
     ['an add was applied twice', 'c1 add 5 -> 5 @ 0-10\nc3 get -> 10 @ 40-50'],
     ['an append was overwritten', 'c1 append a -> a @ 0-10\nc2 put B @ 20-30\nc3 get -> B @ 40-50'],
+    ['a put replaced an add', 'c1 add 5 -> 5 @ 0-10\nc1 put 0 @ 12-15\nc2 add 1 -> 1 @ 20-30\nc3 get -> 1 @ 40-50'],
+    ['a concurrent put may have replaced an add', 'c1 add 5 -> 5 @ 5-10\nc4 put 0 @ 0-15\nc2 add 1 -> 1 @ 20-30\nc3 get -> 1 @ 40-50'],
+    ['an unknown put may have replaced an add', 'c4 put 0 @ 0-\nc1 add 5 -> 5 @ 5-10\nc2 add 1 -> 1 @ 20-30\nc3 get -> 1 @ 40-50'],
+    ['either of two puts may be the last', 'c1 put 0 @ 0-10\nc4 put 9 @ 5-15\nc2 add 1 -> 1 @ 20-30\nc3 get -> 1 @ 40-50'],
     ['adds of both signs leave it open', 'c1 add 5 -> 5 @ 0-10\nc2 add -5 @ 0-\nc3 get -> 0 @ 40-50'],
   ])('%s', (_, text) => {
     expect(judge(text)).toMatchObject({ verdict: 'valid', witness: [] })

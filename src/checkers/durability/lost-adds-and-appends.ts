@@ -2,7 +2,7 @@ import Big from 'big.js'
 import { parseDecimal } from '../../util/decimal.ts'
 import { plural } from '../../util/plural.ts'
 import { describeOperation, describeResult, operationTimeFormatter, timeOf, titledViolation } from '../explain/violation-phrases.ts'
-import type { KeyViolation, KvOperation } from '../linearizability/register-model.ts'
+import { isMutation, type KeyViolation, type KvOperation } from '../linearizability/register-model.ts'
 
 type Steps = readonly KvOperation[]
 
@@ -27,26 +27,46 @@ export function findLostAppend(key: string, writes: Steps, steps: Steps, last: K
 }
 
 /**
- * Detects lost adds. If all writes to a key are adds with the same sign, the final read must reach the sum of the adds acknowledged before
- * it.
+ * Detects lost adds. If all adds to a key have the same sign, the final read must reach the value of the last put, plus the adds that were
+ * acknowledged between the two.
  */
 export function findLostAdds(key: string, writes: Steps, steps: Steps, last: KvOperation): KeyViolation | null {
   if (last.step.kind !== 'see') return null
   const finalValue = parseDecimal(last.step.value ?? '0')
-  if (finalValue === null) return null
+  const base = baseOfAdds(steps, last)
+  if (finalValue === null || base === null) return null
   let signs = 0
-  for (const { step } of steps) {
-    if (step.kind === 'see' || step.kind === 'see-not') continue
-    if (step.kind !== 'change' || step.by !== 'add') return null
-    const amount = parseDecimal(step.operand)
+  for (const amount of steps.filter(isAdd).map(amountOf)) {
     if (amount === null) return null
     signs |= amount.gt(0) ? 1 : amount.lt(0) ? 2 : 0
   }
   if (signs !== 1 && signs !== 2) return null
-  const counted = writes.filter(({ end }) => end < last.begin)
-  const sum = counted.reduce((total, { step }) => total.plus((step.kind === 'change' ? parseDecimal(step.operand) : null) ?? 0), new Big(0))
+  const counted = writes.filter(({ begin, end }) => begin > (base.write?.end ?? -1) && end < last.begin)
+  const sum = counted.reduce((total, add) => total.plus(amountOf(add) ?? 0), base.value)
   if (signs === 1 ? finalValue.gte(sum) : finalValue.lte(sum)) return null
-  const latest = counted.at(-1)
-  const why = `${plural(counted.length, 'confirmed add makes', 'confirmed adds make')} ${sum.toFixed()}, but ${describeResult(last)} at ${timeOf(last.operation)}, after all these adds`
-  return { ...titledViolation('lost', key, why), witness: latest === undefined ? [last] : [latest, last] }
+  const since = base.write === undefined ? '' : `after ${describeOperation(base.write.operation)}, `
+  const why =
+    `${since}${plural(counted.length, 'confirmed add makes', 'confirmed adds make')} ${sum.toFixed()}, ` +
+    `but ${describeResult(last)} at ${timeOf(last.operation)}, after all these adds`
+  const witness = [base.write, counted.at(-1), last].filter((operation) => operation !== undefined)
+  return { ...titledViolation('lost', key, why), witness }
+}
+
+/** Returns the number to which the last adds were added, and the write that set it. Null if the history does not determine it. */
+function baseOfAdds(steps: Steps, last: KvOperation): { readonly value: Big; readonly write?: KvOperation } | null {
+  const others = steps.filter((operation) => isMutation(operation) && !isAdd(operation))
+  if (others.length === 0) return { value: new Big(0) }
+  const write = others.reduce((latest, other) => (other.begin > latest.begin ? other : latest))
+  const isLast = write.end < last.begin && others.every((other) => other === write || other.end < write.begin)
+  const { step } = write
+  const value = step.kind === 'write' ? parseDecimal(step.value ?? '0') : step.kind === 'swap' ? parseDecimal(step.to ?? '0') : null
+  return isLast && value !== null ? { value, write } : null
+}
+
+function isAdd({ step }: KvOperation): boolean {
+  return step.kind === 'change' && step.by === 'add'
+}
+
+function amountOf({ step }: KvOperation): Big | null {
+  return step.kind === 'change' ? parseDecimal(step.operand) : null
 }

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import type { Checker } from '../../../src/checkers/checker.ts'
+import { nothingLostChecker } from '../../../src/checkers/durability/nothing-lost.ts'
 import { historyFileModels } from '../../../src/checkers/history-files/checkers-by-model.ts'
 import { seededRandom } from '../../../src/protocol/random.ts'
 import { describeComparisons } from './comparison.ts'
@@ -33,4 +34,12 @@ test('set and lost-write checkers accept a correct single-copy store that delete
     }
   }
   expect(met.valid).toBeGreaterThan(100)
+})
+
+test('the lost-write checker accepts a correct store whose counters are also overwritten', () => {
+  const random = seededRandom('counters')
+  const { store } = linearizable({ kinds: ['get', 'put', 'del', 'cas', 'add', 'add', 'add'], answers: true })
+  const verdicts = Array.from({ length: 2_000 }, () => nothingLostChecker.check(historyOf(store(random), random), LIMITS))
+  expect(verdicts.filter(({ verdict }) => verdict === 'invalid')).toEqual([])
+  expect(verdicts.filter(({ verdict }) => verdict === 'valid').length).toBeGreaterThan(200)
 })
