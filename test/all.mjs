@@ -5,7 +5,7 @@ import { readdirSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { execa } from 'execa'
-import { deepFiles, parseSlice, rotatingSlice, sliceOf } from './runner/slices.mjs'
+import { deepFiles, parseSlice, rotatingSlice, sliceOf, slowFilesOutside } from './runner/slices.mjs'
 import { labs, RUN_LABS, step, steps, vitest } from './runner/steps.mjs'
 import { summaryLines } from './runner/summary.mjs'
 import { kindOf, SMOKE_FOLDER, slowFiles, testFiles } from './runner/tiers.mjs'
@@ -61,12 +61,15 @@ function commonParts(tiers, env) {
 }
 
 function ciParts() {
+  const runsSlice = named.length === 0 ? flags.ci : named.includes('slice')
+  const slice = runsSlice ? (givenSlice ?? rotatingSlice('.')) : null
+  const runSlow = (kind) => vitest(`slow-${kind}`, ofKind(kind, slice === null ? slowFiles('.') : slowFilesOutside('.', slice)))
   return {
     ...commonParts(['quick'], QUICK),
-    'slow-unit': () => vitest('slow-unit', ofKind('unit', slowFiles('.'))),
-    'slow-e2e': () => vitest('slow-e2e', ofKind('e2e', slowFiles('.'))),
+    'slow-unit': () => runSlow('unit'),
+    'slow-e2e': () => runSlow('e2e'),
     slice: async () => {
-      for (const run of Object.values(sliceParts(givenSlice ?? rotatingSlice('.')))) await run()
+      for (const run of Object.values(sliceParts(slice))) await run()
     },
   }
 }

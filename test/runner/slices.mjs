@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { execaSync } from 'execa'
-import { filesIn, testFiles, tierOf } from './tiers.mjs'
+import { filesIn, slowFiles, testFiles, tierOf } from './tiers.mjs'
 
 /** The number of slices through which `.ci/run` rotates. */
 export const SLICE_COUNT = 10
@@ -20,6 +20,12 @@ export function deepFiles(root) {
 /** Returns every n-th item, as `run --shard` does for labs. Neighbouring files take similar time, so the slices do too. */
 export function sliceOf(items, { index, count }) {
   return items.filter((_, at) => at % count === index - 1)
+}
+
+/** Returns the files of the slow tier that the slice does not run. A slice runs its files whole, which includes their slow tests. */
+export function slowFilesOutside(root, slice) {
+  const inSlice = sliceOf(deepFiles(root), slice)
+  return slowFiles(root).filter((path) => !inSlice.includes(path))
 }
 
 /** Parses a slice such as `3/10`. Returns null for any other text. */

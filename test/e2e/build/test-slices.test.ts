@@ -5,8 +5,8 @@ import { execaSync } from 'execa'
 import { expect, test } from 'vitest'
 import { ciSliceOf } from '../../../src/util/ci-slice.ts'
 import { needs } from '../../needs.ts'
-import { DEEP_MARK, deepFiles, parseSlice, rotatingSlice, SLICE_COUNT, sliceOf } from '../../runner/slices.mjs'
-import { filesIn } from '../../runner/tiers.mjs'
+import { DEEP_MARK, deepFiles, parseSlice, rotatingSlice, SLICE_COUNT, sliceOf, slowFilesOutside } from '../../runner/slices.mjs'
+import { filesIn, slowFiles } from '../../runner/tiers.mjs'
 import { freshFolder, ROOT } from '../built-cli-runner.ts'
 
 const SLICES = Array.from({ length: SLICE_COUNT }, (_, at) => ({ index: at + 1, count: SLICE_COUNT }))
@@ -31,6 +31,13 @@ test('the slices are even, and hold each deep file once', () => {
   expect(files).not.toContain('test/util/crc32.test.ts')
   expect(slices.flat().sort()).toEqual(files)
   for (const { length } of slices) expect(Math.abs(length - files.length / SLICE_COUNT)).toBeLessThan(1)
+})
+
+test('each slow file runs once: in the slice, or outside it', () => {
+  const slow = slowFiles(ROOT)
+  const slice = SLICES.find((each) => sliceOf(deepFiles(ROOT), each).some((path) => slow.includes(path)))
+  const inSlice = sliceOf(deepFiles(ROOT), slice).filter((path) => slow.includes(path))
+  expect([...slowFilesOutside(ROOT, slice), ...inSlice].sort()).toEqual(slow)
 })
 
 test('the slices hold each lab once, through `run --shard`', () => {
