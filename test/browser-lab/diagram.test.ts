@@ -74,6 +74,11 @@ describe('the replies of a quorum', () => {
 
   it.each([true, false])('are those before the answer, with clocks: %s', (hasClocks) => expect(labelsOf(WRITE, hasClocks)).toEqual(['m3']))
 
+  it('include that of the only peer that was asked', () => {
+    const withoutN3 = WRITE.filter(({ message }) => message !== 2 && message !== 4)
+    expect(labelsOf(withoutN3)).toEqual(['m3'])
+  })
+
   it('are those before an election, and none without a decision', () => {
     const votes = [[send(1, 'n1', 'n2'), send(2, 'n1', 'n3')], receive(2, 'n3'), send(3, 'n3', 'n1'), receive(3, 'n1')]
     expect(labelsOf(logOf(...votes))).toEqual([])

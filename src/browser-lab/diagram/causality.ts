@@ -52,7 +52,7 @@ export function causalPastOf({ steps, messages }: Run, last: DrawnStep): Readonl
 
 /**
  * Returns the replies that a node had when it answered a client or was elected: the first from each node that it had asked since its
- * latest broadcast. An answer counts only a broadcast after the client's request.
+ * latest broadcast. An answer counts only a broadcast after the client's request. A node that has one peer left sends a single message.
  */
 export function quorumRepliesOf({ steps, messages }: Run): ReadonlySet<DrawnMessage> {
   const positions = new Map<DrawnStep | null, number>(steps.map((step, at) => [step, at]))
@@ -61,7 +61,7 @@ export function quorumRepliesOf({ steps, messages }: Run): ReadonlySet<DrawnMess
   const betweenNodes = messages.filter(({ from, to }) => !isClient(from) && !isClient(to))
   const repliesBefore = (node: EndpointId | null, decidedAt: number, askedAt: number): readonly DrawnMessage[] => {
     const own = betweenNodes.filter((one) => one.from === node && sentAt(one) >= askedAt && sentAt(one) < decidedAt)
-    const broadcast = [...groupBy(own, sentAt).values()].findLast((together) => together.length > 1)?.[0]
+    const broadcast = [...groupBy(own, sentAt).values()].findLast((together) => together.length > 1)?.[0] ?? own.at(-1)
     const requests = broadcast === undefined ? [] : own.filter((one) => sentAt(one) >= sentAt(broadcast))
     const answers = (reply: DrawnMessage): boolean => requests.some((one) => one.to === reply.from && receivedAt(one) <= sentAt(reply))
     const replies = betweenNodes.filter((one) => one.to === node && receivedAt(one) <= decidedAt && answers(one))
