@@ -75,7 +75,9 @@ describeInChromium('the space-time diagram', (visit) => {
       await opened(page)
       await button(page, 'Diagram').click()
       await button(page, 'Quorum').click()
-      for (const line of ['speed 1', 'put a 1 via=n1', 'kill n3', 'restart n3', 'partition n1 n2 c0 | n3', 'get a via=n3 timeout=1s']) {
+      // Without the delay, both replies may arrive before n1 answers.
+      const write = ['link n1 | n3 delay=200ms', 'put a 1 via=n1']
+      for (const line of ['speed 1', ...write, 'kill n3', 'restart n3', 'partition n1 n2 c0 | n3', 'get a via=n3 timeout=1s']) {
         await type(page, line)
         await answerTo(page, line)
       }
