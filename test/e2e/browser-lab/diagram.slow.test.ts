@@ -81,7 +81,8 @@ describeInChromium('the space-time diagram', (visit) => {
         await type(page, line)
         await answerTo(page, line)
       }
-      for (const mark of ['.crash-step', '.down', '.restart-step', '.fault-step', '.arrow.lost']) await shows(page, `.diagram ${mark}`)
+      for (const mark of ['.crash-step', '.down', '.restart-step', '.arrow.lost']) await shows(page, `.diagram ${mark}`)
+      await expect.poll(() => page.locator('.diagram .fault-step').count(), POLL).toBe(2)
       await expect.poll(() => page.locator('.diagram .complete-step').allInnerTexts(), POLL).toHaveLength(2)
       expect(await page.locator('.diagram .arrow.marked').count()).toBe(1)
       await button(page, 'Cluster').click()
