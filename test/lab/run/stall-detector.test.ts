@@ -97,11 +97,12 @@ test('a stall keeps the time of its end if another one delays its report', async
 test.for([0, 0.5, 1])('a suspension at speed %d keeps that speed if the clock resumes before the report', async (speedWhileStopped) => {
   const clock = { speed: speedWhileStopped, dilationLagMs: 0 }
   const stalls = watch(clock)
-  tickAt(nowMs + TICK_MS + 2_000)
+  const endMs = nowMs + TICK_MS + 2_000
+  tickAt(endMs)
   clock.speed = 1
   signalAt(nowMs + 150)
   await reports()
-  expect(stalls).toMatchObject([{ ms: 2_000, stopped: true, labMs: 2_000 * speedWhileStopped }])
+  expect(stalls).toEqual([{ ms: 2_000, stopped: true, labMs: 2_000 * speedWhileStopped, endNs: endMs * 1e6 }])
 })
 
 test('the lab time of a stall leaves out how long time has waited', async () => {
