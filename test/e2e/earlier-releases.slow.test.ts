@@ -20,6 +20,8 @@ interface CommandCase {
   readonly needs?: Program
   /** Set if the line cuts the power of a real server. On another file system, it is skipped. */
   readonly needsExt4?: boolean
+  /** Set if only the deep round runs the line. */
+  readonly deep?: boolean
 }
 
 const RELEASES = join(ROOT, 'test', 'fixtures', 'releases')
@@ -50,8 +52,8 @@ function fieldsIn(value: unknown, path = ''): string[] {
 
 describe.concurrent.each(releases)('release %s', (release) => {
   const cases: CommandCase[] = parse(readFileSync(join(RELEASES, release, 'commands.yaml'), 'utf8'))
-  for (const { run, exit = 0, prints = [], fieldsOf, needs: program, needsExt4 = false } of cases)
-    test(run, { concurrent: false, timeout: LINE_MS, skip: needsExt4 && !isOnExt4() }, async (context) => {
+  for (const { run, exit = 0, prints = [], fieldsOf, needs: program, needsExt4 = false, deep = false } of cases)
+    test(run, { concurrent: false, timeout: LINE_MS, tags: deep ? ['deep'] : [], skip: needsExt4 && !isOnExt4() }, async (context) => {
       if (program !== undefined) needs(program, context)
       const cwd = upgradedProject(release)
       const PATH = [join(cwd, 'node_modules', '.bin'), dirname(process.execPath), process.env.PATH].join(delimiter)
