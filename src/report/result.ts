@@ -105,6 +105,8 @@ export interface CaseResult {
   readonly commands: readonly CommandResult[]
   /** The index in `commands` of the command that failed the block. Absent if no command did. */
   readonly failedIndex?: number
+  /** Set if the block has no verdict because a stall explains the answer of that command. */
+  readonly stalled?: boolean
   /** The last ten log events before the block ended, oldest first. The verdict of the last check that the block ran is included too. */
   readonly events: readonly LabEvent[]
   readonly stalls: readonly Stall[]

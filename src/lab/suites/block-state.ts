@@ -30,6 +30,7 @@ export class BlockState {
   #why: string | null = null
   #commands: CommandResult[] = []
   #failedCommand: CommandResult | null = null
+  #isStalled = false
   #unpreparedStep: LabStep | null = null
   #events: readonly LabEvent[] = []
   #startNs: number | null = null
@@ -143,7 +144,10 @@ export class BlockState {
     const note = answer.note === undefined || answer.status === 'ok' ? '' : `; note: ${answer.note}`
     // If `expect` or `check` answers `unknown`, the block's status is `unknown`, not `failed`.
     const status = (answer.status === 'unknown' && isVerdict) || isStalled ? 'unknown' : 'failed'
-    if (this.#wouldRecord(status)) this.#failedCommand = result
+    if (this.#wouldRecord(status)) {
+      this.#failedCommand = result
+      this.#isStalled = isStalled
+    }
     this.fail(status, `${command.text}: ${comparison.why}${note}${excuse === null ? '' : `; ${excuse}`}`)
     return result
   }
@@ -195,6 +199,7 @@ export class BlockState {
       why: this.#why,
       commands,
       ...(this.#failedCommand !== null && { failedIndex: commands.indexOf(this.#failedCommand) }),
+      ...(this.#isStalled && { stalled: true }),
       events: this.#events,
       stalls: blockStalls,
       ms: (endNs - startNs) / 1e6,

@@ -52,6 +52,7 @@ const block = fields<CaseResult>({
   why: nullable(text),
   commands: list(command),
   failedIndex: optional(number),
+  stalled: optional(boolean),
   events: list(isObject),
   stalls: list(stall),
   ms: number,
