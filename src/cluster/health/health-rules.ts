@@ -40,7 +40,9 @@ export function judgeHealth({ failure, clients, readsSucceed, probe, previous }:
   if (failure !== null && probe.silent?.every((id) => failure.ids.includes(id)))
     return worseOf({ state: 'degraded', why: failure.why }, clients)
   const doubt = previous === 'healthy' ? undefined : probe.doubt
-  return [degraded(failure && (probe.note ?? failure.why)), clients, degraded(doubt)].reduce(worseOf, {
+  // That the probe is answered would be a misleading reason while the clients' requests fail.
+  const seen = probe.note === undefined ? undefined : (clients?.why ?? probe.note)
+  return [degraded(failure && (seen ?? failure.why)), clients, degraded(doubt)].reduce(worseOf, {
     state: probe.state,
     why: probe.why,
   })

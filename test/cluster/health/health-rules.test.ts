@@ -17,6 +17,12 @@ test('a silent probe is not the reason for an outage in which clients read', () 
   expect([false, true].map((readsSucceed) => judgeHealth({ ...outage, readsSucceed }).why)).toEqual(['probe', 'clients'])
 })
 
+test("beside a known failure, the clients' failures are the reason, and not that the probe is answered", () => {
+  const failing = { ...CALM, failure: { why: 'failure', ids: ['n1'] }, probe: { ...CALM.probe, note: 'answered' } }
+  const whyWith = (clients) => judgeHealth({ ...failing, clients }).why
+  expect([null, { state: 'degraded', why: 'clients' }].map(whyWith)).toEqual(['answered', 'clients'])
+})
+
 test('a doubt delays the return to healthy, but does not end it', () => {
   const probe = { ...CALM.probe, doubt: 'doubt' }
   expect(STATES.map((previous) => judgeHealth({ ...CALM, probe, previous }).state)).toEqual(['healthy', 'degraded', 'degraded'])
