@@ -4,6 +4,7 @@ import { constantExports } from './test/constant-exports.ts'
 import { embeddedScripts } from './test/embedded-scripts.ts'
 import { HANG_MS } from './test/hang-limit.ts'
 import { relativeImports } from './test/relative-imports.ts'
+import { LongestFirst } from './test/runner/longest-first.mjs'
 
 const MINUTE_MS = 60_000
 const MOCKED = 'test/**/*.mocked.test.ts'
@@ -20,6 +21,7 @@ export default defineConfig({
     globalSetup: 'test/scratch.ts',
     setupFiles: ['test/restore-worker.ts', 'test/property-seed.ts', 'test/deep-timeout.ts'],
     isolate: false,
+    sequence: { sequencer: LongestFirst },
     // All projects share one cache of transformed sources, in node_modules.
     experimental: { fsModuleCache: true },
     testTimeout: MINUTE_MS,

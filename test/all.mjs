@@ -1,20 +1,20 @@
 // Runs the parts of `npm test`, of CI (`--ci`) or of the deep round (`--full`), one after the other. See test/README.md.
-// Every part runs even if an earlier one failed; the last line counts them all.
 import { randomInt } from 'node:crypto'
-import { readdirSync, statSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { parseArgs } from 'node:util'
-import { execa } from 'execa'
-import { deepFiles, parseSlice, rotatingSlice, sliceOf, slowFilesOutside } from './runner/slices.mjs'
-import { labs, RUN_LABS, step, steps, vitest } from './runner/steps.mjs'
+import { affectedTests } from './runner/affected.mjs'
+import { recordDurations } from './runner/durations.mjs'
+import { baseCommit, changedPaths } from './runner/git.mjs'
+import { deepPaths, parseSlice, pathsOfSlice, rotatingSlice, SLICE_COUNT } from './runner/slices.mjs'
+import { labs, step, steps, vitest } from './runner/steps.mjs'
 import { summaryLines } from './runner/summary.mjs'
-import { kindOf, SMOKE_FOLDER, slowFiles, testFiles } from './runner/tiers.mjs'
+import { kindOf, labFiles, SMOKE_FOLDER, testFiles } from './runner/tiers.mjs'
 
 const QUICK_PARTS = ['types', 'lint', 'unit', 'e2e']
 const QUICK = { SPLITBRAIN_QUICK: '1' }
 const DEEP = { SPLITBRAIN_DEEP: '1' }
-const ONE_FILE = 'For one file, use: npx vitest run FILE'
-/** The commands that repeat this round, for its summary. */
+const ONE_FILE = 'For one file, use: npm run test:one -- FILE'
+/** Lines for the summary, such as the command that repeats this round. */
 const notes = []
 
 function refuse(message) {
@@ -26,8 +26,11 @@ function readArguments() {
   const options = {
     full: { type: 'boolean' },
     ci: { type: 'boolean' },
+    changed: { type: 'boolean' },
+    since: { type: 'string' },
     slice: { type: 'string' },
     list: { type: 'boolean' },
+    record: { type: 'boolean' },
     names: { type: 'string' },
   }
   try {
@@ -37,38 +40,58 @@ function readArguments() {
   }
 }
 
-/** Whether `dist/` is newer than all that it is built from, as it is after `npm ci`. */
-function isBuilt() {
-  const builtMs = statSync('dist/THIRD-PARTY.txt', { throwIfNoEntry: false })?.mtimeMs ?? 0
-  const sources = readdirSync('src', { recursive: true }).map((name) => join('src', name))
-  return ['package.json', 'package-lock.json', ...sources].every((path) => statSync(path).mtimeMs < builtMs)
+const isLab = (path) => path.startsWith('labs/')
+const ofKind = (kind, paths) => paths.filter((path) => !isLab(path) && kindOf(path) === kind)
+
+const CHECKS = {
+  // The compiler is written in Go, and keeps most of what it allocates, so frequent garbage collections free little.
+  types: () => step('types', ['npm', 'run', '--silent', 'types'], { env: { GOGC: '400' }, again: 'npm run types' }),
+  lint: () => step('lint', ['biome', 'check', '--reporter=concise', '.'], { again: 'npm run lint' }),
 }
 
-const ofKind = (kind, paths) => paths.filter((path) => kindOf(path) === kind)
-
-function commonParts(tiers, env) {
+function commonParts(files, env) {
   // On Linux, `test/scratch.ts` loads the imitation of macOS into each process.
   const imitation = process.platform === 'linux' ? { SPLITBRAIN_IMITATE_MACOS: '1' } : {}
   return {
-    // The compiler is written in Go, and keeps most of what it allocates, so frequent garbage collections free little.
-    types: () => step('types', ['npm', 'run', '--silent', 'types'], { env: { GOGC: '400' } }),
-    lint: () => step('lint', ['biome', 'check', '.']),
-    unit: () => vitest('unit', ofKind('unit', testFiles('.', tiers)), env),
-    e2e: () => vitest('e2e', ofKind('e2e', testFiles('.', tiers)), env),
-    macos: () => vitest('macos', [SMOKE_FOLDER], { ...env, ...imitation }),
-    simulated: () => labs('simulated', '--simulated'),
+    ...CHECKS,
+    unit: () => vitest('unit', ofKind('unit', files), env),
+    e2e: () => vitest('e2e', ofKind('e2e', files), env),
+    macos: () => vitest('macos', [SMOKE_FOLDER], { ...(flags.full ? env : QUICK), ...imitation }),
+    simulated: () => labs('simulated', ['labs'], ['--simulated']),
   }
+}
+
+/** Runs files with their deep tests, and labs on real processes. Every seed is fixed, since CI runs these parts. */
+function partsOfPaths(paths, label = '') {
+  const hasSeed = (path) => /^seed:/m.test(readFileSync(path, 'utf8'))
+  const [seeded, unseeded] = [true, false].map((wanted) => paths.filter((path) => isLab(path) && hasSeed(path) === wanted))
+  return {
+    unit: () => vitest(`unit${label}`, ofKind('unit', paths), DEEP),
+    e2e: () => vitest(`e2e${label}`, ofKind('e2e', paths), DEEP),
+    labs: async () => {
+      await labs(`labs${label}`, seeded)
+      await labs(`labs${label}`, unseeded, ['--seed', '1'])
+    },
+  }
+}
+
+function sliceParts(slice) {
+  return partsOfPaths(pathsOfSlice('.', slice), ` ${slice.index}/${slice.count}`)
 }
 
 function ciParts() {
   const runsSlice = named.length === 0 ? flags.ci : named.includes('slice')
   const slice = runsSlice ? (givenSlice ?? rotatingSlice('.')) : null
-  const runSlow = (kind) => vitest(`slow-${kind}`, ofKind(kind, slice === null ? slowFiles('.') : slowFilesOutside('.', slice)))
+  // The slice runs its files whole, which includes their slow tests.
+  const inSlice = slice === null ? [] : pathsOfSlice('.', slice)
+  const slow = testFiles('.', ['slow']).filter((path) => !inSlice.includes(path))
   return {
-    ...commonParts(['quick'], QUICK),
-    'slow-unit': () => runSlow('unit'),
-    'slow-e2e': () => runSlow('e2e'),
+    // CI runs a quick file once, with the cases that `npm test` leaves out.
+    ...commonParts(testFiles('.', ['quick']), flags.ci ? {} : QUICK),
+    'slow-unit': () => vitest('slow-unit', ofKind('unit', slow)),
+    'slow-e2e': () => vitest('slow-e2e', ofKind('e2e', slow)),
     slice: async () => {
+      notes.push(`to repeat this slice of the deep round: npm run test:full -- --slice ${slice.index}/${slice.count}`)
       for (const run of Object.values(sliceParts(slice))) await run()
     },
   }
@@ -79,40 +102,58 @@ function deepParts() {
   notes.push(`to repeat these seeds: SPLITBRAIN_SEED=${env.SPLITBRAIN_SEED} npm run test:full -- ${named.join(' ')}`)
   const folders = readdirSync('test/soak', { withFileTypes: true }).filter((entry) => entry.isDirectory())
   const soak = folders.map(({ name }) => [name, () => vitest(name, [`test/soak/${name}/`], env)])
-  return { ...commonParts(['quick', 'slow', 'deep'], env), labs: () => labs('labs'), ...Object.fromEntries(soak) }
+  return { ...commonParts(testFiles('.', ['quick', 'slow', 'deep']), env), labs: () => labs('labs', ['labs']), ...Object.fromEntries(soak) }
 }
 
-/** A slice keeps the fixed seed, since CI runs it. */
-function sliceParts(slice) {
-  const shard = `${slice.index}/${slice.count}`
-  notes.push(`to repeat this slice of the deep round: npm run test:full -- --slice ${shard}`)
-  const files = sliceOf(deepFiles('.'), slice)
-  const runFiles = (kind) =>
-    flags.list ? console.log(ofKind(kind, files).join('\n')) : vitest(`${kind} ${shard}`, ofKind(kind, files), DEEP)
-  const listLabs = () => execa(RUN_LABS[0], [...RUN_LABS.slice(1), '--shard', shard, '--list'], { stdio: 'inherit' })
-  return {
-    unit: () => runFiles('unit'),
-    e2e: () => runFiles('e2e'),
-    labs: () => (flags.list ? listLabs() : labs(`labs ${shard}`, '--shard', shard)),
-  }
+/** Returns the changed labs, and the test files that the changes can affect. */
+function pathsOfChanges() {
+  const since = flags.since ?? baseCommit('.') ?? refuse('--changed needs a Git repository')
+  const changed = changedPaths('.', since) ?? refuse(`"${since}" is not a commit. Write it as in --changed --since HEAD~2`)
+  notes.push(`changed files since ${flags.since ?? since.slice(0, 9)}: ${changed.length}`)
+  return [...affectedTests('.', changed), ...labFiles('.').filter((path) => changed.includes(path))]
 }
 
 const { values: flags, positionals: named } = readArguments()
 const givenSlice = flags.slice === undefined ? undefined : parseSlice(flags.slice)
-if (givenSlice === null) refuse(`"${flags.slice}" is not a slice. Write it as in --slice 3/10`)
+if (givenSlice === null) refuse(`"${flags.slice}" is not a slice. Write it as in --slice 3/${SLICE_COUNT}`)
 const isSliceOnly = givenSlice !== undefined && !flags.ci
-if (flags.list && !isSliceOnly) refuse('--list shows what a slice runs. Use it as in: npm run test:full -- --slice 3/10 --list')
+if (flags.since !== undefined && !flags.changed) refuse('--since belongs to --changed. Use it as in: npm test -- --changed --since HEAD~2')
+if (flags.changed && (flags.ci || flags.full || isSliceOnly))
+  refuse('--changed chooses the tests itself. Leave out --ci, --full and --slice')
+if (flags.list && !isSliceOnly && !flags.changed) refuse('--list shows what --changed or --slice would run. Add one of those')
+if (flags.record && !flags.ci && !flags.full) refuse('--record stores the times of CI or of the deep round. Add --ci or --full')
 
-const parts = isSliceOnly ? sliceParts(givenSlice) : flags.full ? deepParts() : ciParts()
+if (flags.list) {
+  for (const path of flags.changed ? pathsOfChanges() : pathsOfSlice('.', givenSlice)) console.log(path)
+  process.exit(0)
+}
+
+function chooseParts() {
+  if (flags.changed) return { ...CHECKS, ...partsOfPaths(pathsOfChanges()) }
+  if (isSliceOnly) return sliceParts(givenSlice)
+  return flags.full ? deepParts() : ciParts()
+}
+
+const parts = chooseParts()
 const known = Object.keys(parts)
 const unknown = named.find((name) => !known.includes(name))
 if (unknown !== undefined) refuse(`unknown part "${unknown}". The parts are ${known.join(', ')}. ${ONE_FILE}`)
-const byDefault = flags.full || flags.ci || isSliceOnly ? known : QUICK_PARTS
+const byDefault = flags.full || flags.ci || flags.changed || isSliceOnly ? known : QUICK_PARTS
+const chosen = named.length === 0 ? byDefault : named
 
-if (!isBuilt()) await step('build', [process.execPath, 'src/build/build.mjs'])
-for (const name of named.length === 0 ? byDefault : named) await parts[name]()
+await step('build', [process.execPath, 'test/runner/build.mjs'], { again: 'npm run build' })
+const skipped = []
+for (const name of chosen) {
+  // After a failed build, every test would meet an old one. CI also ends after `npm test`, if that has failed.
+  const prerequisites = flags.ci && !QUICK_PARTS.includes(name) ? ['build', ...QUICK_PARTS] : ['build']
+  if (steps.some((each) => prerequisites.includes(each.name) && each.failures.length > 0)) skipped.push(name)
+  else await parts[name]()
+}
+if (skipped.length > 0) notes.push(`not run after this failure: ${skipped.join(', ')}`)
 
-const hasFailed = steps.some(({ failures }) => failures.length > 0)
-if (!flags.list || hasFailed) console.log(`\n${summaryLines(steps, notes).join('\n')}`)
+// The part `macos` repeats files of `e2e`, under other conditions.
+const measured = steps.filter(({ name }) => name !== 'macos')
+if (flags.record) recordDurations('.', measured, deepPaths('.'))
+console.log(`\n${summaryLines(steps, notes).join('\n')}`)
 if (flags.names !== undefined) writeFileSync(flags.names, `${steps.flatMap(({ passed }) => passed).join('\n')}\n`)
-process.exitCode = hasFailed ? 1 : 0
+process.exitCode = steps.some(({ failures }) => failures.length > 0) ? 1 : 0

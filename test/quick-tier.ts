@@ -1,6 +1,6 @@
 /**
- * Lets a quick file leave its further cases to the slow tier, which runs each test file that imports this module again, in full.
- * Only the parts of `npm test` set SPLITBRAIN_QUICK, so a file that is run by hand is also run in full.
+ * Lets a quick file leave its further cases to CI.
+ * Only a plain `npm test` sets SPLITBRAIN_QUICK, so a file that is run by hand is also run in full.
  */
 const IS_QUICK = process.env.SPLITBRAIN_QUICK === '1'
 

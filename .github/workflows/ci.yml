@@ -24,23 +24,38 @@ jobs:
       - run: bash .ci/check-version
   test:
     runs-on: ubuntu-latest
-    timeout-minutes: 30
+    # On two slow cores, the longest part takes less than half of this.
+    timeout-minutes: 60
     strategy:
       fail-fast: false
       matrix:
         node: [20, 22, 24, 26]
         parts: [types lint unit e2e, macos simulated, slow-unit, slow-e2e, slice]
+    env:
+      SPLITBRAIN_KEEP_SCRATCH: 1
     steps:
       - uses: actions/checkout@v6
+        with:
+          # The base of the branch chooses the slice.
+          fetch-depth: 0
       - uses: actions/setup-node@v6
         with:
           node-version: ${{ matrix.node }}
       - if: matrix.parts == 'slice'
         uses: mamba-org/setup-micromamba@v3
       - run: bash .ci/run ${{ matrix.parts }}
+      - if: failure()
+        uses: actions/upload-artifact@v6
+        with:
+          name: runs-${{ matrix.node }}-${{ matrix.parts }}
+          path: |
+            .splitbrain/runs
+            /tmp/sb-tests-*/**/.splitbrain/runs/*/*.json*
+          include-hidden-files: true
+          if-no-files-found: ignore
   macos:
     runs-on: macos-latest
-    timeout-minutes: 30
+    timeout-minutes: 45
     steps:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
@@ -51,7 +66,8 @@ jobs:
   deep:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-latest
-    timeout-minutes: 180
+    # The longest time that GitHub allows. The part `e2e` takes hours on two cores.
+    timeout-minutes: 360
     strategy:
       fail-fast: false
       matrix:

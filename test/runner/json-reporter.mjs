@@ -1,9 +1,44 @@
-// Vitest's JSON reporter, without the line that it prints about its file.
-import { writeFile } from 'node:fs/promises'
-import { JsonReporter } from 'vitest/node'
+// A Vitest reporter that writes the data for `reports.mjs` to the output file. Vitest's own JSON lacks diffs and unhandled errors.
+import { writeFileSync } from 'node:fs'
+import { relative } from 'node:path'
 
-export default class SilentJsonReporter extends JsonReporter {
-  writeReport(report) {
-    return writeFile(this.ctx.config.outputFile, report)
+function errorOf({ message, diff, stacks = [] }) {
+  const frame = stacks.find(({ file }) => !file.includes('node_modules'))
+  return { message: String(message), diff, at: frame && `${relative('.', frame.file)}:${frame.line}` }
+}
+
+/** Returns the names from the outermost `describe` to the test. */
+function pathOf(task) {
+  return task.type === 'module' ? [] : [...pathOf(task.parent), task.name]
+}
+
+function testOf(test) {
+  const { state, errors = [] } = test.result()
+  const ms = test.diagnostic()?.duration ?? 0
+  // The option `-t` matches the names joined by spaces.
+  return { name: pathOf(test).join(' '), state, tags: test.tags, meta: test.meta(), ms, errors: errors.map(errorOf) }
+}
+
+function fileOf(module) {
+  const { duration, collectDuration } = module.diagnostic()
+  const outsideTests = [module, ...module.children.allSuites()].flatMap((suite) => suite.errors())
+  return {
+    file: relative('.', module.moduleId),
+    ms: duration,
+    importMs: collectDuration,
+    errors: outsideTests.map(errorOf),
+    tests: [...module.children.allTests()].map(testOf),
+  }
+}
+
+export default class JsonReporter {
+  #path
+
+  onInit({ config }) {
+    this.#path = config.outputFile
+  }
+
+  onTestRunEnd(modules, unhandled) {
+    writeFileSync(this.#path, JSON.stringify({ files: modules.map(fileOf), unhandled: unhandled.map(errorOf) }))
   }
 }

@@ -1,44 +1,93 @@
-// Reads the JSON reports of Vitest and of `splitbrain run`. Each reader returns lists:
-// the names of what `passed`, the `failures`, one `missing` program for each skip, and the quick files that are `tooSlow`.
-import { relative } from 'node:path'
+// Reads the JSON reports of Vitest and of `splitbrain run` into the lists of `emptyResult`.
 import { isRequired, programOfMode } from './programs.mjs'
+import { isStalled } from './stalls.mjs'
 import { QUICK_BUDGET_MS, SMOKE_FOLDER, tierOf } from './tiers.mjs'
 
-export function readTests({ testResults }, isDeep) {
-  const result = { passed: [], failures: [], missing: [], tooSlow: [] }
-  for (const { name, status, assertionResults, startTime, endTime } of testResults) {
-    const file = relative('.', name)
-    const tests = assertionResults.filter(({ tags }) => isDeep || !tags.includes('deep'))
-    const namesOf = (wanted) => tests.filter((test) => test.status === wanted).map(({ fullName }) => `${file} > ${fullName}`)
-    const failed = namesOf('failed')
-    result.passed.push(...namesOf('passed'))
-    // A file that does not load, or whose hook throws, fails without a failed test.
-    result.failures.push(...(status === 'failed' && failed.length === 0 ? [file] : failed))
-    result.missing.push(...tests.flatMap(({ meta }) => meta.missing ?? []))
-    const ms = file.startsWith(SMOKE_FOLDER) ? Math.max(...tests.map(({ duration }) => duration ?? 0)) : endTime - startTime
-    if (!isDeep && tierOf(file) === 'quick' && ms > QUICK_BUDGET_MS) result.tooSlow.push({ file, ms })
+/** An entry of `failures` or `stalled` has a `name`, the text of its `cause`, and the command that runs it `again`. */
+export function emptyResult() {
+  return {
+    passed: [],
+    failures: [],
+    // The tests and labs that a stall of the machine left without a verdict.
+    stalled: [],
+    // One program for each skip.
+    missing: [],
+    // The quick files over their budget, and the time of every file, each as `{ file, ms }`.
+    tooSlow: [],
+    durations: [],
   }
+}
+
+const shellQuoted = (text) => `'${text.replaceAll("'", "'\\''")}'`
+const patternOf = (name) => `^${name.replaceAll(/[$()*+.?[\\\]^{|}]/g, '\\$&').replaceAll('\n', '\\n')}$`
+
+/** Returns a command line that runs `command` with these variables. */
+export function withVariables(env, command) {
+  return [...Object.entries(env).map(([name, value]) => `${name}=${value}`), command].join(' ')
+}
+
+function causeOf(errors) {
+  const [{ message, diff = '', at } = { message: 'no error was reported' }] = errors
+  const changes = diff.split('\n').filter((line) => /^(\u001b\[\d+m)*([-+] |Expected: |Received: )/.test(line))
+  return [message, ...changes, ...(at === undefined ? [] : [`at ${at}`])].join('\n')
+}
+
+export function readTests({ files, unhandled }, env) {
+  const result = emptyResult()
+  const isDeep = env.SPLITBRAIN_DEEP === '1'
+  for (const { file, ms, importMs, errors, tests: all } of files) {
+    const tests = all.filter(({ tags }) => isDeep || !tags.includes('deep'))
+    const again = withVariables(env, `npm run test:one -- ${file}`)
+    // A file that does not load, or whose hook throws, fails without a failed test.
+    if (errors.length > 0) result.failures.push({ name: file, cause: causeOf(errors), again })
+    for (const test of tests) {
+      const one = { name: `${file} > ${test.name}`, again: `${again} -t ${shellQuoted(patternOf(test.name))}` }
+      if (test.state === 'passed') result.passed.push(one.name)
+      else if (test.state === 'failed') result.failures.push({ ...one, cause: causeOf(test.errors) })
+      else if (test.meta.stalled !== undefined) result.stalled.push({ ...one, cause: test.meta.stalled })
+      else if (test.meta.missing !== undefined) result.missing.push(test.meta.missing)
+    }
+    result.durations.push({ file, ms: ms + importMs })
+    const budgetedMs = file.startsWith(SMOKE_FOLDER) ? Math.max(...tests.map((test) => test.ms)) : ms
+    if (env.SPLITBRAIN_QUICK === '1' && tierOf(file) === 'quick' && budgetedMs > QUICK_BUDGET_MS)
+      result.tooSlow.push({ file, ms: budgetedMs })
+  }
+  result.failures.push(...unhandled.map((error) => ({ name: 'an error outside the tests', cause: causeOf([error]) })))
   return result
 }
 
+/** Returns all the reasons why a lab did not pass. A final check, a crash or a warning can fail a lab whose blocks all passed. */
+export function reasonsOf({ cases, checks, incidents, warnings = [], cut }) {
+  return [
+    ...cases.filter(({ status }) => status !== 'passed' && status !== 'skipped').map(({ line, why }) => `line ${line}: ${why}`),
+    ...checks.filter(({ passed }) => !passed).map(({ name, verdict, why }) => `${name} is ${verdict}: ${why}`),
+    ...incidents.filter(({ explained }) => explained === null).map(({ text }) => text),
+    ...warnings.map(({ code, message }) => `${message} [${code}]`),
+    ...(cut === 'none' ? [] : [`it ended early: ${cut}`]),
+  ]
+}
+
 export function readLabs({ suites }, isSimulated) {
-  const result = { passed: [], failures: [], missing: [] }
-  for (const { file, mode, status, skipped, cases } of suites) {
+  const result = emptyResult()
+  for (const suite of suites) {
+    const { file, mode, status, skipped, cases, seed, reproduce, ms } = suite
+    const name = `${file} [${mode}]`
     if (status === 'skipped') {
       const program = programOfMode(mode)
       // The simulated computer runs no real programs. Their labs run in the part `labs`.
       if (isSimulated && (program !== undefined || mode === 'maelstrom')) continue
-      if (program === undefined || isRequired(program)) result.failures.push(`${file} must run here, but was skipped: ${skipped}`)
+      if (program === undefined || isRequired(program))
+        result.failures.push({ name, cause: `it must run here, but was skipped: ${skipped}` })
       else result.missing.push(program)
       continue
     }
-    const nameOf = ({ line, heading }) => `${file}:${line} ${heading}`
-    const failed = cases.filter((each) => each.status !== 'passed').map(nameOf)
+    if (!isSimulated) result.durations.push({ file, ms })
+    result.passed.push(...cases.filter((each) => each.status === 'passed').map(({ line, heading }) => `${file}:${line} ${heading}`))
     const outdated = cases.flatMap(({ commands }) => commands).filter(({ earlierWording }) => earlierWording)
-    failed.push(...outdated.map(({ line }) => `${file}:${line} quotes earlier wording`))
-    result.passed.push(...cases.filter((each) => each.status === 'passed').map(nameOf))
-    // A final check or a warning can fail a lab whose blocks all passed.
-    result.failures.push(...(status !== 'passed' && failed.length === 0 ? [file] : failed))
+    if (status === 'passed' && outdated.length === 0) continue
+    const reasons = [...reasonsOf(suite), ...outdated.map(({ line }) => `line ${line} quotes earlier wording`)]
+    const list = isStalled(suite) && outdated.length === 0 ? result.stalled : result.failures
+    list.push({ name: `${name}, seed ${seed}`, cause: reasons.join('\n'), again: reproduce.replace(/^splitbrain/, 'npm start --') })
   }
   return result
 }

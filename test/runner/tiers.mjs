@@ -1,5 +1,5 @@
 // Derives from the path of a test file when it runs.
-import { readdirSync, readFileSync } from 'node:fs'
+import { readdirSync } from 'node:fs'
 import { join, relative } from 'node:path'
 
 /** `npm test` names a quick file that takes longer. In a smoke file, which must stay quick, the budget holds for each test. */
@@ -27,11 +27,6 @@ export function testFiles(root, tiers) {
   return filesIn(root, 'test').filter((path) => /\.test\.tsx?$/.test(path) && tiers.includes(tierOf(path)))
 }
 
-/** Whether a file imports `quick-tier.ts`, and so runs only some of its cases in `npm test`. */
-export function hasSlowCases(root, path) {
-  return /^import .*\/quick-tier\.ts'$/m.test(readFileSync(join(root, path), 'utf8'))
-}
-
-export function slowFiles(root) {
-  return testFiles(root, ['quick', 'slow']).filter((path) => tierOf(path) === 'slow' || hasSlowCases(root, path))
+export function labFiles(root) {
+  return filesIn(root, 'labs').filter((path) => path.endsWith('.md') && !/README|node_modules/.test(path))
 }

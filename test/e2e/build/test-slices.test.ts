@@ -3,46 +3,46 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { execaSync } from 'execa'
 import { expect, test } from 'vitest'
-import { ciSliceOf } from '../../../src/util/ci-slice.ts'
 import { needs } from '../../needs.ts'
-import { DEEP_MARK, deepFiles, parseSlice, rotatingSlice, SLICE_COUNT, sliceOf, slowFilesOutside } from '../../runner/slices.mjs'
-import { filesIn, slowFiles } from '../../runner/tiers.mjs'
+import { readDurations, recordDurations, UNMEASURED } from '../../runner/durations.mjs'
+import { balancedSlices, DEEP_MARK, deepPaths, parseSlice, rotatingSlice, SLICE_COUNT } from '../../runner/slices.mjs'
+import { filesIn } from '../../runner/tiers.mjs'
 import { freshFolder, ROOT } from '../built-cli-runner.ts'
 
-const SLICES = Array.from({ length: SLICE_COUNT }, (_, at) => ({ index: at + 1, count: SLICE_COUNT }))
+const DURATIONS = new Map(Object.entries({ a: 50, b: 10, c: 30, d: 20, e: 10 }).map(([path, deep]) => [path, { deep }]))
 
-function project(source: string): string {
-  const root = freshFolder()
-  for (const folder of ['src', 'test']) mkdirSync(join(root, folder))
-  writeFileSync(join(root, 'src', 'main.ts'), source)
-  return root
-}
-
-test('the slices are even, and hold each deep file once', () => {
-  const files = deepFiles(ROOT)
-  const slices = SLICES.map((slice) => sliceOf(files, slice))
-  expect(files).toEqual(
+test('the slices hold each deep file and each lab once', () => {
+  const paths = deepPaths(ROOT)
+  expect(paths).toEqual(
     expect.arrayContaining([
       'test/e2e/course/autograder.deep.test.ts',
       'test/e2e/user-protocol/adapter-guides.slow.test.ts',
       'test/lab/language/tokenizer.slow.test.ts',
+      'labs/election/first-leader.md',
     ]),
   )
-  expect(files).not.toContain('test/util/crc32.test.ts')
-  expect(slices.flat().sort()).toEqual(files)
-  for (const { length } of slices) expect(Math.abs(length - files.length / SLICE_COUNT)).toBeLessThan(1)
+  expect(paths).not.toContain('test/util/crc32.test.ts')
+  expect(balancedSlices(paths, SLICE_COUNT, readDurations(ROOT)).flat().sort()).toEqual(paths.toSorted())
 })
 
-test('each slow file runs once: in the slice, or outside it', () => {
-  const slow = slowFiles(ROOT)
-  const slice = SLICES.find((each) => sliceOf(deepFiles(ROOT), each).some((path) => slow.includes(path)))
-  const inSlice = sliceOf(deepFiles(ROOT), slice).filter((path) => slow.includes(path))
-  expect([...slowFilesOutside(ROOT, slice), ...inSlice].sort()).toEqual(slow)
+test('the slices have equal durations, and not equal numbers of files', () => {
+  expect(balancedSlices([...'abcde'], 2, DURATIONS)).toEqual([[...'ab'], [...'cde']])
 })
 
-test('the slices hold each lab once, through `run --shard`', () => {
-  const labs = filesIn(ROOT, 'labs').filter((path) => path.endsWith('.md'))
-  expect(SLICES.flatMap(({ index, count }) => ciSliceOf(labs, { part: index, of: count })).sort()).toEqual(labs)
+test('adding or deleting a file moves no other one', () => {
+  const slices = balancedSlices([...'bcde', 'new'], 2, DURATIONS)
+  expect(slices.flat()).toContain('new')
+  expect(slices.map((paths) => paths.filter((path) => path !== 'new'))).toEqual([['b'], [...'cde']])
+})
+
+test('recording keeps the times of other rounds, lists unmeasured deep files, and drops deleted ones', () => {
+  const root = freshFolder()
+  mkdirSync(join(root, 'test'))
+  for (const name of ['slow', 'both']) writeFileSync(join(root, name), '')
+  const step = (isDeep, times) => ({ isDeep, durations: Object.entries(times).map(([file, ms]) => ({ file, ms })) })
+  recordDurations(root, [step(true, { both: 9000, deleted: 9000 })], ['both', 'deleted'])
+  recordDurations(root, [step(false, { both: 3000, slow: 5000 })], ['both', 'other'])
+  expect(Object.fromEntries(readDurations(root))).toEqual({ both: { ci: 3, deep: 9 }, slow: { ci: 5 }, other: { deep: UNMEASURED } })
 })
 
 test('no helper makes a test deep, since the slices would miss its file', () => {
@@ -55,21 +55,29 @@ test('a slice is a number from 1 to the count', () => {
   for (const text of ['0/10', '11/10', '3', '3/', '-1/10', '']) expect(parseSlice(text), text).toBeNull()
 })
 
-test('the slice of a commit depends on its tree alone', () => {
+test('the commits of a branch keep the slice of its base, and a base of the next week has the next slice', () => {
   needs('git')
-  const root = project('one')
-  const git = (...args: string[]) =>
-    execaSync('git', ['-c', 'user.name=A', '-c', 'user.email=a@example.com', '-c', 'commit.gpgsign=false', ...args], { cwd: root }).stdout
-  git('init')
-  git('add', '.')
-  for (const message of ['first', 'second']) {
-    git('commit', '--allow-empty', '--message', message)
-    expect(rotatingSlice(root).index).toBe((Number.parseInt(git('write-tree').slice(0, 8), 16) % SLICE_COUNT) + 1)
+  const root = freshFolder()
+  const git = (args: string, env = {}) =>
+    execaSync('git', ['-c', 'user.name=A', '-c', 'user.email=a@example.com', '-c', 'commit.gpgsign=false', ...args.split(' ')], {
+      cwd: root,
+      env,
+    })
+  const sliceAfterCommitOn = (day: string) => {
+    writeFileSync(join(root, 'file'), day)
+    git('add .')
+    git(`commit --message ${day}`, { GIT_COMMITTER_DATE: `${day}T12:00:00Z` })
+    return rotatingSlice(root).index
   }
+  git('init')
+  const first = sliceAfterCommitOn('2030-01-04')
+  expect(sliceAfterCommitOn('2030-01-05')).toBe(first)
+  const next = sliceAfterCommitOn('2030-01-11')
+  expect(next).toBe((first % SLICE_COUNT) + 1)
+  git('update-ref refs/remotes/origin/main HEAD')
+  expect(sliceAfterCommitOn('2030-03-01')).toBe(next)
 })
 
-test('without Git, the sources choose the slice', () => {
-  const indexes = ['a', 'a', 'b', 'c', 'd'].map((source) => rotatingSlice(project(source)).index)
-  expect(indexes[1]).toBe(indexes[0])
-  expect(new Set(indexes).size).toBeGreaterThan(1)
+test('without Git, there is a slice too', () => {
+  expect(parseSlice(`${rotatingSlice(freshFolder()).index}/${SLICE_COUNT}`)).not.toBeNull()
 })

@@ -1,0 +1,96 @@
+// Says which tests a changed file can affect, for `npm test -- --changed`. Imports cannot tell, since many tests drive the built command.
+import { readFileSync } from 'node:fs'
+import { basename, dirname, join } from 'node:path'
+import { filesIn, SMOKE_FOLDER, testFiles } from './tiers.mjs'
+
+/** Stands for all tests. */
+const ALL = ''
+
+/**
+ * The tests of each folder, as beginnings of paths below `test/` or `test/e2e/`. A folder `src/NAME` also has the tests that begin with
+ * NAME, and a mode those that have its name in their path.
+ */
+export const TESTS_OF = {
+  'src/api': ['assert-protocol', 'package', 'earlier-releases'],
+  'src/bench': [],
+  'src/browser-lab': ['report'],
+  'src/build': ['package'],
+  'src/checkers': ['lab/expect', 'lab/must-fail', 'lab/maelstrom', 'generated'],
+  'src/cli': ['line-mode', 'stop-signals', 'suspend', 'sim-', 'replay', 'resume', 'earlier-releases', 'format-1', 'docs'],
+  'src/cluster': ['lab/health', 'lab/commands', 'generated', 'stop-signals'],
+  'src/course': ['exercises', 'play', 'browser-lab', 'earlier-releases'],
+  'src/dashboard': [],
+  'src/debugger': ['tui'],
+  'src/drivers': ['own-service', 'cli/chaos', 'cli/failover', 'lab/maelstrom', 'lab/minimise-service'],
+  'src/earlier-wording': ['simulated/earlier-reports', 'earlier-releases'],
+  'src/events': ['tui', 'report', 'browser-lab', 'dashboard', 'replay'],
+  'src/explore': [],
+  'src/history': ['checkers', 'earlier-releases'],
+  'src/lab': ['api', 'chaos', 'cli', 'simulated', 'generated', 'line-mode', 'resume', 'earlier-releases', 'docs'],
+  'src/models': ['modes', 'checkers'],
+  'src/modes': ['lab/health', 'generated', 'earlier-releases', 'docs'],
+  'src/modes/shared': ['modes', 'lab/modes', 'sim'],
+  'src/network': ['chaos', 'lab/commands', 'sim'],
+  'src/protocol': [ALL],
+  'src/report': ['browser-lab', 'cli/output', 'earlier-releases'],
+  'src/runtime': ['cluster', 'resume', 'sim', 'earlier-releases'],
+  'src/sim': ['modes', 'user-protocol', 'exercises', 'cli/chaos', 'earlier-releases'],
+  'src/simulated-host': ['simulated', 'generated'],
+  'src/simulated-lab': ['simulated', 'generated', 'api-simulated', 'browser-lab'],
+  'src/tui': ['terminal', 'play', 'replay', 'suspend'],
+  'src/user-protocol': ['assert-protocol', 'exercises', 'cli/chaos', 'earlier-releases'],
+  'src/util': [ALL],
+  'src/workload': ['lab/commands', 'lab/expect', 'lab/health'],
+  bin: ['cli', 'package'],
+  docs: ['docs', 'user-protocol/adapter-guides', 'course/tutorials'],
+  examples: ['docs', 'user-protocol', 'drivers', 'cli/chaos'],
+  exercises: ['exercises', 'course'],
+  failovers: ['cli/failover', 'drivers/servers'],
+  labs: ['docs', 'course', 'browser-lab'],
+  'test/fixtures/releases': ['earlier-releases', 'browser-lab/earlier-pages'],
+  'test/runner': ['runner', 'build'],
+  '.ci': ['build'],
+  'README.md': ['docs', 'tui/readme-picture'],
+  'package-lock.json': [ALL],
+  'vitest.config.ts': [ALL],
+}
+
+const isIn = (path, folder) => path === folder || path.startsWith(`${folder}/`) || path === `${folder}.ts`
+
+export const beginsWith = (test, beginning) => test.startsWith(`test/${beginning}`) || test.startsWith(`test/e2e/${beginning}`)
+
+/** Returns the files under `test/` that name a helper or a fixture, directly or through other helpers. */
+function usersOf(root, path, users = new Set()) {
+  const [, fixture] = /^test\/fixtures\/([^/]+)/.exec(path) ?? []
+  const name = fixture ?? `/${basename(path)}`
+  const code = filesIn(root, 'test').filter((file) => /\.(tsx?|mjs)$/.test(file) && !file.startsWith('test/fixtures/'))
+  for (const file of code) {
+    if (users.has(file) || !readFileSync(join(root, file), 'utf8').includes(name)) continue
+    users.add(file)
+    if (!file.includes('.test.')) usersOf(root, file, users)
+  }
+  return users
+}
+
+/** Returns a test of whether a change of `path` can affect a test file. */
+function matcherOf(root, path) {
+  const beginnings = Object.entries(TESTS_OF).flatMap(([folder, tests]) => (isIn(path, folder) ? tests : []))
+  const isListed = (test) => beginnings.some((beginning) => beginsWith(test, beginning))
+  if (path.endsWith('.md') && !path.startsWith('test/fixtures/')) return (test) => isListed(test) || beginsWith(test, 'docs')
+  if (path.includes('.test.')) return (test) => test === path
+  if (path.startsWith('test/')) {
+    const users = usersOf(root, path)
+    return (test) => isListed(test) || users.has(test)
+  }
+  if (!path.startsWith('src/')) return isListed
+  const [, folder, mode] = path.replace(/\.ts$/, '').split('/')
+  const isOneMode = folder === 'modes' && dirname(path) !== 'src/modes'
+  const isOwn = (test) => (isOneMode ? test.includes(mode) : beginsWith(test, folder))
+  return (test) => isListed(test) || isOwn(test) || test.startsWith(SMOKE_FOLDER) || test === 'test/layers.test.ts'
+}
+
+/** Returns the quick, slow and deep files that a change of these paths can affect. */
+export function affectedTests(root, changed) {
+  const matchers = changed.map((path) => matcherOf(root, path))
+  return testFiles(root, ['quick', 'slow', 'deep']).filter((test) => matchers.some((isAffected) => isAffected(test)))
+}

@@ -1,0 +1,34 @@
+/** Tests the table behind `npm test -- --changed`. */
+import { existsSync, readdirSync } from 'node:fs'
+import { expect, test } from 'vitest'
+import { affectedTests, beginsWith, TESTS_OF } from './affected.mjs'
+import { testFiles } from './tiers.mjs'
+
+const ALL = testFiles('.', ['quick', 'slow', 'deep'])
+
+test('each source folder has a row, and each row has its folder', () => {
+  const folders = readdirSync('src', { withFileTypes: true }).flatMap((entry) => (entry.isDirectory() ? `src/${entry.name}` : []))
+  expect(folders.filter((folder) => !(folder in TESTS_OF))).toEqual([])
+  expect(Object.keys(TESTS_OF).filter((path) => !existsSync(path))).toEqual([])
+})
+
+test('each entry names some test', () => {
+  const entries = Object.values(TESTS_OF).flat()
+  expect(entries.filter((beginning) => !ALL.some((path) => beginsWith(path, beginning)))).toEqual([])
+})
+
+test.each([
+  ['src/lab/minimise/recording/recording.ts', 'test/e2e/lab/minimise.slow.test.ts', 'test/util/crc32.test.ts'],
+  ['src/course/marking/answer-key.ts', 'test/e2e/course/autograder.deep.test.ts', 'test/e2e/cli/chaos.slow.test.ts'],
+  ['src/modes/dynamo/any.ts', 'test/e2e/lab/modes/dynamo-cluster.slow.test.ts', 'test/e2e/lab/modes/primary-cluster.slow.test.ts'],
+  ['test/e2e/lab/stalled-lab.ts', 'test/e2e/lab/expect/stall-excuse.slow.test.ts', 'test/e2e/lab/minimise.slow.test.ts'],
+  ['test/fixtures/patient/server.mjs', 'test/e2e/cli/chaos-failover-time.slow.test.ts', 'test/e2e/cli/chaos.slow.test.ts'],
+  ['docs/guides/ci.md', 'test/docs/references.test.ts', 'test/e2e/cli/chaos.slow.test.ts'],
+])('%s affects %s, and not %s', (changed, affected, other) => {
+  const tests = affectedTests('.', [changed])
+  expect([tests.includes(affected), tests.includes(other), ALL.includes(other)]).toEqual([true, false, true])
+})
+
+test('a changed test affects only itself, and no change affects nothing', () => {
+  expect([affectedTests('.', [ALL[0]]), affectedTests('.', [])]).toEqual([[ALL[0]], []])
+})
