@@ -1,5 +1,6 @@
 /** Runs a few generated labs with fixed seeds. The deep part `generated` takes new ones. */
 import { expect, test } from 'vitest'
+import { repetitions } from '../../depth.ts'
 import { claimPlans, type LabPlan } from './arbitraries.ts'
 import { writeLab } from './lab-text.ts'
 import { violationsOf } from './properties.ts'
@@ -7,6 +8,8 @@ import { runLabs } from './run-labs.ts'
 import { describeFinding, findingsOf, MODES } from './search.ts'
 
 const LIMIT_MS = 180_000
+/** Each seed has another mode. */
+const SEEDS = [...MODES.keys()].slice(0, repetitions(3, MODES.length))
 const EMPTY: LabPlan = {
   mode: 'raft',
   nodes: 3,
@@ -25,11 +28,11 @@ async function violatedProperties(plans: readonly Partial<LabPlan>[]): Promise<s
 }
 
 test('the labs of fixed seeds have every property', { timeout: 2 * LIMIT_MS }, async () => {
-  expect((await findingsOf([...MODES.keys()])).map(describeFinding)).toEqual([])
+  expect((await findingsOf(SEEDS)).map(describeFinding)).toEqual([])
 })
 
 test('the early claims of fixed seeds fail or warn if they are false later', { timeout: LIMIT_MS }, async () => {
-  expect((await findingsOf([...MODES.keys()], 1, claimPlans)).map(describeFinding)).toEqual([])
+  expect((await findingsOf(SEEDS, 1, claimPlans)).map(describeFinding)).toEqual([])
 })
 
 test('a deliberate bug fails the lab, and all outputs agree on its violation', { timeout: LIMIT_MS }, async () => {
@@ -106,6 +109,13 @@ const FOUND: Readonly<Record<string, Partial<LabPlan>>> = {
     mode: 'dynamo',
     settings: { r: '3', w: '1' },
     lastingFaults: ['disk n1 n3 slow=4s'],
+  },
+  'without the controller, only old clients are served': { mode: 'sharded', nodes: 6, seed: 40977, lastingFaults: ['kill v0'] },
+  'the probe is answered while all appends fail': {
+    mode: 'gfs',
+    seed: 80944,
+    settings: { silence: '4s' },
+    lastingFaults: ['link n1 | rest loss=100%'],
   },
 }
 

@@ -7,7 +7,7 @@ import type { LabRun } from './run-labs.ts'
 /** The screen's samples show a change at most this late. */
 const SAMPLE_LAG_NS = 300e6
 /** Longer than an election, and than the two seconds for which the lab tolerates failures. */
-const FAILING_NS = 3.5e9
+export const FAILING_NS = 3.5e9
 const MIN_FAILURES = 3
 
 interface Period {

@@ -111,6 +111,10 @@ function writeStepsAndFaults({ mustSucceed, attempt, recover }: Script, plan: La
   const sameKeyGets = (mode === 'dynamo' ? SHARED_KEYS : []).map((key) => members.map((id) => ask(`get ${key} via=${id}`)))
   const balanced = settings.coordination === 'server' ? members.map(() => ask('get v0')) : []
   attempt('await all')
+  if (!isCore) {
+    puts.push(...writes.map(attempt))
+    attempt('await all')
+  }
   if (relief !== '') for (const command of ['load stop', relief]) attempt(command)
   recover()
   return { status, puts, gets, sameKeyGets, balanced, opposites }

@@ -7,7 +7,7 @@ import { summariseVerdicts } from '../../../src/events/history-verdicts.ts'
 import { isDataError } from '../../../src/protocol/data-errors.ts'
 import { DEFAULT_OPERATION_TIMEOUT_MS } from '../../../src/protocol/time.ts'
 import type { CommandResult } from '../../../src/report/result.ts'
-import { clientsOverruleProbe, neverHealthyInFailure, reasonsWereSeen } from './health-properties.ts'
+import { clientsOverruleProbe, FAILING_NS, neverHealthyInFailure, reasonsWereSeen } from './health-properties.ts'
 import { isAskedByNode } from './mode-profiles.ts'
 import type { LabRun, Suite } from './run-labs.ts'
 
@@ -51,6 +51,21 @@ function lacksCopies({ actual }: CommandResult): boolean {
   return reached !== wanted || /^hints +[1-9]/m.test(actual)
 }
 
+/** An overloaded cluster can fail every further request, while it still serves a part of its load. */
+function servesLoad({ events, history }: LabRun): boolean {
+  const statusNs = events.findLast((event) => event.type === 'command' && event.text === 'status')?.time ?? 0
+  const recent = history.filter(({ time }) => time > statusNs - FAILING_NS && time <= statusNs)
+  return recent.some(({ type, client }) => type === 'ok' && client?.startsWith('l'))
+}
+
+/**
+ * The lab does not know which links a write of a protocol needs, and an outage that only clients have shown ends when they stop trying.
+ * The reason must then say that their writes failed.
+ */
+function namesFailedWrites({ actual }: CommandResult): boolean {
+  return /^observed .*the latest [\w ]*(writes|requests)[\w ]* failed/.test(actual)
+}
+
 /** The badge of a settled cluster agrees with the gets and puts that are then made: through each node, or by old and new clients. */
 function badge(run: LabRun): string[] {
   const { lines, plan } = run.lab
@@ -65,9 +80,10 @@ function badge(run: LabRun): string[] {
   const hasUnservedKey = lines.sameKeyGets.some((all) => all.every((line) => !succeeded(commandAt(run, line))))
   const isBalancerUseless = lines.balanced.length > 0 && balanced === 0
   const hasFailure = plan.lastingFaults.some((fault) => !fault.endsWith('slow=20ms')) || lacksCopies(status)
+  const mayServeWrites = puts > 0 || (!isAskedByNode(plan.mode) && (servesLoad(run) || (gets > 0 && namesFailedWrites(status))))
   const agrees: Record<string, boolean> = {
     healthy: servesAll,
-    degraded: puts > 0 && (!servesAll || hasFailure),
+    degraded: mayServeWrites && (!servesAll || hasFailure),
     unhealthy: gets === 0 || puts === 0 || hasUnservedKey || isBalancerUseless,
   }
   if (agrees[state] === true) return []
@@ -83,26 +99,29 @@ function opposites(run: LabRun): string[] {
 /** A claim that held before a change, and is false long after it, fails at once or gets a warning that stops a strict lab. */
 function earlyClaim(run: LabRun): string[] {
   const { claims } = run.lab.lines
-  if (claims === null) return []
-  const [before, early, late] = [claims.before, claims.early, claims.late].map((line) => commandAt(run, line))
-  if (early === undefined || !succeeded(before) || !succeeded(early) || !late?.actual.startsWith('fail')) return []
-  if (hasRecoveredDuring(run, early.command) || wasServedDuring(run, early)) return []
+  if (claims === null || !becomesFalse(run)) return []
+  const [early, late] = [claims.early, claims.late].map((line) => commandAt(run, line))
+  if (!succeeded(early)) return []
+  if (hasAwaitedHealth(run, early.command) || wasServedDuring(run, early)) return []
   // The warning `hidden-failure` concerns only the `*` below the claim.
   const isWarned = run.suite.warnings?.some(({ code, line }) => line === early.line && code !== 'hidden-failure')
   return isWarned ? [] : [`line ${early.line} passed without a warning, but then came ${describe(late)}`]
 }
 
-/** Health can come and go under a fault. A claim that has waited for its return was not made before the fault showed. */
-function hasRecoveredDuring({ events }: LabRun, command: string): boolean {
-  const sinceMark = events.slice(events.findLastIndex((event) => event.type === 'command' && event.text === 'mark'))
-  const untilAnswer = sinceMark.slice(
-    0,
-    sinceMark.findIndex((event) => event.type === 'answer' && event.command === command),
-  )
-  return (
-    /^expect (not )?(healthy|degraded|unhealthy)$/.test(command) &&
-    untilAnswer.some((event) => event.type === 'health' && event.which === 'observed' && event.state === 'healthy')
-  )
+/** Health can come and go under a fault. A claim that was false for a while, and then held again, was not judged too early. */
+function hasAwaitedHealth({ events }: LabRun, command: string): boolean {
+  const [, not, wanted] = /^expect (not )?(healthy|degraded|unhealthy)$/.exec(command) ?? []
+  if (wanted === undefined) return false
+  const answer = events.findLastIndex((event) => event.type === 'answer' && event.command === command)
+  const mark = events.findLastIndex((event) => event.type === 'command' && event.text === 'mark')
+  const changes = events.slice(mark, answer).filter(({ type, which }) => type === 'health' && which === 'observed')
+  return changes.some(({ state }) => (state === wanted) === (not !== undefined))
+}
+
+/** Whether the early claim held before the change, and is false long after it. */
+export function becomesFalse(run: LabRun): boolean {
+  const { claims } = run.lab.lines
+  return claims !== null && succeeded(commandAt(run, claims.before)) && commandAt(run, claims.late)?.actual.startsWith('fail') === true
 }
 
 /** A fault may hit only a few keys. A limit on failures was not premature if it waited, and all operations begun meanwhile were served. */

@@ -3,7 +3,7 @@ import fc from 'fast-check'
 import { type LabPlan, labPlans } from './arbitraries.ts'
 import { writeLab } from './lab-text.ts'
 import { type ModeName, PROFILES } from './mode-profiles.ts'
-import { type Violation, violationsOf } from './properties.ts'
+import { becomesFalse, type Violation, violationsOf } from './properties.ts'
 import { type LabRun, runLabs } from './run-labs.ts'
 
 export interface Finding {
@@ -35,14 +35,20 @@ export async function findingsOf(seeds: readonly number[], timing = 1, family = 
   return all.filter(({ violations }) => violations.length > 0)
 }
 
-/** A load changes some subjects by itself, as when it causes a snapshot. An early claim counts only if it stays true without its change. */
+/** Long enough for a rare event, such as a fork of Bitcoin's chain, to occur almost surely if it occurs at all without a fault. */
+const CONTROL_PAUSE = 'wait 2m'
+
+/**
+ * Some subjects change without any fault, as when a load causes a snapshot or two miners race, so no watch could be long enough for them.
+ * An early claim counts only if it stays true in a control run that has a pause in place of the change.
+ */
 async function withoutDrift(run: LabRun, timing: number): Promise<Violation[]> {
   const violations = violationsOf(run)
   const { name, plan } = run.lab
   const isEarly = ({ property }: Violation): boolean => property === 'earlyClaim'
   if (plan.earlyClaim === null || !violations.some(isEarly)) return violations
-  const control = await runLabs([writeLab(name, { ...plan, earlyClaim: { ...plan.earlyClaim, change: 'status' } })], timing)
-  return control.flatMap(violationsOf).some(isEarly) ? violations.filter((violation) => !isEarly(violation)) : violations
+  const control = await runLabs([writeLab(name, { ...plan, earlyClaim: { ...plan.earlyClaim, change: CONTROL_PAUSE } })], timing)
+  return control.some(becomesFalse) ? violations.filter((violation) => !isEarly(violation)) : violations
 }
 
 /** Returns the smallest lab found within the time that violates the same property. */
