@@ -28,6 +28,7 @@ const OF_MANUAL = filesIn('docs', /\.md$/).flatMap((page) =>
   ),
 )
 const SOURCES = [...OF_MANUAL, ['the template', protocolTemplate('ts')]]
+const IN_CI = ['the template', 'examples/chain.ts']
 
 async function exitCodes(file, source, flags) {
   const dir = freshFolder()
@@ -45,18 +46,19 @@ test('there are protocols of each kind', () => {
 })
 
 describe.each([
-  ['a round', '--simulated --seed 1 --rounds 1 --length 4s', FILES, []],
+  ['a round', '--simulated --seed 1 --rounds 1 --length 4s', FILES, IN_CI],
   // The files have tests of their own in the simulator.
-  ['the search', '--seed 1 --rounds 0 --patience 4', [], ['deep']],
-])('%s', (_, flags, files, tags) => {
+  ['the search', '--seed 1 --rounds 0 --patience 4', [], []],
+])('%s', (_, flags, files, inCi) => {
+  const tagsOf = (name) => (inCi.includes(name) ? [] : ['deep'])
   for (const file of files)
-    test(`takes ${file}`, { ...LONG, tags, skip: FAILING.includes(file) && !HAS_LIBRARIES }, async () => {
+    test(`takes ${file}`, { ...LONG, tags: tagsOf(file), skip: FAILING.includes(file) && !HAS_LIBRARIES }, async () => {
       const { chaos, text } = await exitCodes(file, null, file === NEEDS_FULL_ROUND ? flags.replace(' --length 4s', '') : flags)
       expect(FAILING.includes(file) ? [0, 1] : [0], text).toContain(chaos)
     })
 
   for (const [name, source] of SOURCES)
-    test(`takes ${name}, and fails it only if sim does`, { ...LONG, tags }, async () => {
+    test(`takes ${name}, and fails it only if sim does`, { ...LONG, tags: tagsOf(name) }, async () => {
       const { chaos, sim, text } = await exitCodes('mine.ts', source, flags)
       expect(chaos, text).toBe(sim)
     })

@@ -1,9 +1,9 @@
 /** Tests `splitbrain chaos` on protocols with textbook bugs, and what it tells of them. */
-import { readFileSync, writeFileSync } from 'node:fs'
+import { cpSync, readFileSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { folderWith } from '../../own-code.ts'
-import { runBuilt } from '../built-cli-runner.ts'
+import { ROOT, runBuilt } from '../built-cli-runner.ts'
 
 const LONG = { timeout: 600_000 }
 
@@ -62,7 +62,7 @@ describe('the search', LONG, () => {
     expect((await runBuilt(['run', 'finding.schedule'], '', mended)).code).toBe(0)
   })
 
-  test('finds with a guided run what its seeds miss, and the same on any number of threads', async () => {
+  test('finds with a guided run what its seeds miss, and the same on any number of threads', { tags: 'deep' }, async () => {
     const dir = folderWith('commit', 'gives-up-after-yes')
     const [one, three] = [await chaos(dir, '--seed 1 --rounds 0 --jobs 1'), await chaos(dir, '--seed 1 --rounds 0 --jobs 3')]
     const { finding, guidedRuns } = one.search.search
@@ -72,7 +72,17 @@ describe('the search', LONG, () => {
     expect((await runBuilt(one.search.reproduce.split(' ').slice(1), '', dir)).code).toBe(1)
   })
 
-  test('passes a correct protocol after guided runs, and names a longer search', async () => {
+  test.each([
+    ['gives-up-after-yes', 1],
+    ['none', 0],
+  ])('saved that guided run, and with the bug %s its schedule exits with %i', async (bug, expected) => {
+    const dir = folderWith('commit', bug)
+    cpSync(join(ROOT, 'test/fixtures/chaos/gives-up-after-yes.schedule'), join(dir, 'finding.schedule'))
+    const { code, out, err } = await runBuilt(['run', 'finding.schedule'], '', dir)
+    expect(code, out + err).toBe(expected)
+  })
+
+  test('passes a correct protocol after guided runs, and names a longer search', { tags: 'deep' }, async () => {
     const dir = folderWith('paxos', 'none')
     const { code, err, search } = await chaos(dir, '--seed 1 --rounds 0 --strict')
     expect([code, search.search.guidedRuns > 0], err).toEqual([0, true])
@@ -80,20 +90,21 @@ describe('the search', LONG, () => {
     expect((await runBuilt(longer.split(' ').slice(1), '', dir)).code).toBe(0)
   })
 
-  test.each([1, 2, 3])('shows the requests and the merge of a failure to converge, from seed %i', async (seed) => {
-    const dir = folderWith('orset', 'skips-covered')
-    const { code, err, search } = await chaos(dir, `--seed ${seed} --rounds 0`)
-    const summary = sectionOf(reportOf(dir, search), 'Summary')
-    expect(code, err).toBe(1)
-    expect(summary).toMatch(
-      /receives request <\S+ insert (\w)>[\s\S]*receives request <\S+ remove \1>[\s\S]*- n\d receives state .*items: \{\}/,
-    )
-    const schedule = readFileSync(resolve(dir, search.folder, 'run.schedule'), 'utf8').replace(/^mode .*/m, 'mode ./mine.ts')
-    const mended = folderWith('orset', 'none')
-    for (const folder of [dir, mended]) writeFileSync(join(folder, 'finding.schedule'), schedule)
-    expect((await runBuilt(['run', 'finding.schedule'], '', dir)).code).toBe(1)
-    expect((await runBuilt(['run', 'finding.schedule'], '', mended)).code).toBe(0)
-  })
+  for (const seed of [1, 2, 3])
+    test(`shows the requests and the merge of a failure to converge, from seed ${seed}`, { tags: seed === 1 ? [] : ['deep'] }, async () => {
+      const dir = folderWith('orset', 'skips-covered')
+      const { code, err, search } = await chaos(dir, `--seed ${seed} --rounds 0`)
+      const summary = sectionOf(reportOf(dir, search), 'Summary')
+      expect(code, err).toBe(1)
+      expect(summary).toMatch(
+        /receives request <\S+ insert (\w)>[\s\S]*receives request <\S+ remove \1>[\s\S]*- n\d receives state .*items: \{\}/,
+      )
+      const schedule = readFileSync(resolve(dir, search.folder, 'run.schedule'), 'utf8').replace(/^mode .*/m, 'mode ./mine.ts')
+      const mended = folderWith('orset', 'none')
+      for (const folder of [dir, mended]) writeFileSync(join(folder, 'finding.schedule'), schedule)
+      expect((await runBuilt(['run', 'finding.schedule'], '', dir)).code).toBe(1)
+      expect((await runBuilt(['run', 'finding.schedule'], '', mended)).code).toBe(0)
+    })
 })
 
 test("the report of a lab has the state that broke a protocol's always rule", LONG, async () => {

@@ -2,40 +2,46 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
+import { skipIfStalled } from '../../stalls.ts'
 import { freshFolder, ROOT, runBuilt } from '../built-cli-runner.ts'
 import { isOnExt4 } from '../drivers/servers/power-cut/ext4.ts'
 
 const LONG = { timeout: 400_000 }
-const JOURNAL = `--mode ${join(ROOT, 'test/fixtures/journal/service.yaml')} --rounds 1 --patience 2`
+const JOURNAL = `--mode ${join(ROOT, 'test/fixtures/journal/service.yaml')} --patience 2`
 
 async function chaos(flags) {
   const { code, out, err, dir } = await runBuilt(['chaos', ...flags.split(' '), '--json', '-'], '', freshFolder())
   const result = JSON.parse(out || '{"suites":[]}')
-  const [suite] = result.suites
+  const suite = result.suites.find(({ status }) => status === 'failed') ?? result.suites[0]
   const violated = suite?.checks.flatMap(({ name, verdict }) => (verdict === 'invalid' ? name : []))
   return { code, err, dir, result, suite, violated, coverage: suite?.exercised?.chaos }
 }
 
 describe.runIf(isOnExt4())('a service that says it survives a power cut', LONG, () => {
-  test('fails if it does not sync', async () => {
-    const { code, err, violated, suite } = await chaos(`${JOURNAL} --faults powercut --seed 1`)
+  // A power cut may strike when no write is unsynced. In CI, `power-cut.slow.test.ts` loses a write in a fixed sequence of commands.
+  test('fails within three rounds if it does not sync', { tags: 'deep' }, async () => {
+    const { code, err, violated, suite } = await chaos(`${JOURNAL} --faults powercut --seed 1 --rounds 3`)
     expect([code, violated], err).toEqual([1, expect.arrayContaining(['linearizable'])])
     expect(suite.reproduce).toContain('--faults powercut')
   })
 
-  test('passes if it does', { tags: 'deep' }, async () => {
-    const { code, err, coverage } = await chaos(`${JOURNAL} --set fsync=always --seed 1`)
+  test('passes if it does', async (context) => {
+    const { code, err, suite, coverage } = await chaos(`${JOURNAL} --set fsync=always --seed 1 --rounds 1`)
+    skipIfStalled(suite, context)
     expect([code, (coverage.struck.powercut ?? 0) + coverage.idle.powercut >= 2], err).toEqual([0, true])
   })
 })
 
 describe.runIf(process.platform === 'linux')('a service', LONG, () => {
-  test.each([
+  test.for([
     ['passes if the damaged node refuses to start', 1, 0],
     ['fails if the damaged node serves without its data', 3, 1],
-  ])('%s', async (_, used, expected) => {
+  ])('%s', async ([, used, expected], context) => {
     // This seed damages n3.
-    const { code, err, coverage } = await chaos(`${JOURNAL} --nodes 3 --faults damage --keys 200 --seed 1 --set used=${used}`)
+    const { code, err, suite, coverage } = await chaos(
+      `${JOURNAL} --nodes 3 --faults damage --keys 200 --seed 1 --rounds 1 --set used=${used}`,
+    )
+    skipIfStalled(suite, context)
     expect([code, coverage.struck.damage >= 1], err).toEqual([expected, true])
   })
 
@@ -48,21 +54,27 @@ describe.runIf(process.platform === 'linux')('a service', LONG, () => {
 })
 
 describe("Maelstrom's nodes", LONG, () => {
-  const NODES = `--mode maelstrom --bin ${join(ROOT, 'test/fixtures/maelstrom-nodes/lin-kv.mjs')} --nodes 3 --rounds 1 --length 2s --seed 1`
+  const NODES = `--mode maelstrom --bin ${join(ROOT, 'test/fixtures/maelstrom-nodes/lin-kv.mjs')} --nodes 3 --length 2s --seed 1`
 
-  test('fail if a deposed leader still reads', async () => {
-    const { code, err, violated, coverage } = await chaos(`${NODES} --set args=deposed-leader`)
+  test('fail if each keeps its own store', async () => {
+    const { code, err, violated, coverage } = await chaos(`${NODES} --rounds 1 --set args=local-store`)
     expect([code, violated, coverage.onRequest], err).toEqual([1, ['workload'], ['kill', 'dup']])
   })
 
-  test('pass without that bug', { tags: 'deep' }, async () => {
-    const { code, err } = await chaos(NODES)
+  // This bug needs a read to reach the old leader during a fault.
+  test('fail within three rounds if a deposed leader still reads', { tags: 'deep' }, async () => {
+    const { code, err, violated } = await chaos(`${NODES} --rounds 3 --set args=deposed-leader`)
+    expect([code, violated], err).toEqual([1, ['workload']])
+  })
+
+  test('pass without a bug', { tags: 'deep' }, async () => {
+    const { code, err } = await chaos(`${NODES} --rounds 1`)
     expect(code, err).toBe(0)
   })
 })
 
 test('--failover-time gives any system a long partition and a long pause of its leader', LONG, async () => {
-  const { code, err, coverage } = await chaos('--simulated --rounds 1 --seed 1 --length 2s --failover-time 10s')
+  const { code, err, coverage } = await chaos('--simulated --rounds 1 --seed 1 --length 2s --rate 20/s --nodes 3 --failover-time 10s')
   expect(code, err).toBe(0)
   expect(Math.min(coverage.longestMs.partition, coverage.longestMs.sleep)).toBeGreaterThan(20_000)
   expect(coverage.failovers).toBeGreaterThanOrEqual(2)
@@ -71,7 +83,7 @@ test('--failover-time gives any system a long partition and a long pause of its 
 describe('--for', LONG, () => {
   const SHORT = '--simulated --nodes 1 --faults sleep --length 2s --rate 20/s --clients 1 --seed 1 --jobs 2'
 
-  test('keeps only the latest passes, and counts the others', async () => {
+  test('keeps only the latest passes, and counts the others', { tags: 'deep' }, async () => {
     const { code, err, dir, result } = await chaos(`${SHORT} --for 1h --rounds 26 --report out`)
     const seeds = result.suites.map(({ seed }) => Number(seed))
     expect([code, result.omitted.passed, seeds.at(0), seeds.at(-1), result.searches], err).toEqual([0, 6, 7, 26, undefined])
@@ -86,7 +98,7 @@ describe('--for', LONG, () => {
   })
 
   test('ends at the first violation, which gets a page', async () => {
-    const { code, dir, result } = await chaos('--simulated --set bug=local-reads --seed 3 --for 1h --jobs 1 --report out')
+    const { code, dir, result } = await chaos('--simulated --set bug=commit-minority --seed 1 --length 2s --for 1h --jobs 1 --report out')
     const [{ page }] = JSON.parse(readFileSync(join(dir, 'out/result.json'), 'utf8')).suites
     expect([code, result.suites.length, readdirSync(join(dir, 'out')).includes(page)]).toEqual([1, 1, true])
   })

@@ -31,7 +31,9 @@ const junitNames = (file) => readFileSync(file, 'utf8').match(/<testsuite name="
 
 describe('a finding', LONG, () => {
   test('fails the command although the round passes, and repeats by its command and by its schedule', async () => {
-    const { code, err, dir, suites, search } = await chaos('--set bug=forget-vote --simulated --seed 1 --rounds 1 --search --report out')
+    const { code, err, dir, suites, search } = await chaos(
+      '--set bug=forget-vote --simulated --seed 1 --rounds 1 --length 2s --search --report out',
+    )
     expect([code, search.status, search.search.finding.rule, suites.map(({ status }) => status)], err).toEqual([
       1,
       'failed',
@@ -73,6 +75,7 @@ describe('a search without a finding', LONG, () => {
     expect([code, search.status], err).toEqual([0, 'passed'])
     expect(search.search.seeds).toBeGreaterThan(40)
     expect(search.search.faults).toBeGreaterThan(0)
+    expect(search.search.guidedRuns).toBeGreaterThan(0)
   })
 
   test.each(['sync=never', 'election=2s-4s'])('is skipped if it cannot keep %s, and so does not pass', async (setting) => {
@@ -107,7 +110,7 @@ export default p.define({ roles: { n1 } })`
 test('--rounds alone plays no search, and JUnit names the round in the same way for every seed', LONG, async () => {
   const dir = withRegister()
   for (const seed of [1, 13]) {
-    const { search, suites } = await chaos(`--mode ./mine.js --simulated --seed ${seed} --rounds 1 --junit ${seed}.xml`, dir)
+    const { search, suites } = await chaos(`--mode ./mine.js --simulated --seed ${seed} --rounds 1 --length 2s --junit ${seed}.xml`, dir)
     expect([search, suites.length]).toEqual([undefined, 1])
   }
   expect(junitNames(join(dir, '13.xml'))).toEqual(junitNames(join(dir, '1.xml')))

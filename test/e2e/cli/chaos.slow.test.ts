@@ -2,8 +2,10 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
+import { repetitions } from '../../depth.ts'
 import { describeWith } from '../../needs.ts'
 import { freshFolder, ROOT, runBuilt } from '../built-cli-runner.ts'
+import { simulatedTable } from '../simulated-table.ts'
 
 const LONG = { timeout: 400_000 }
 
@@ -23,7 +25,7 @@ function commandsOfChaos({ folder }) {
 }
 
 /** Attacks a durable register, which answers a request only if `condition` holds. */
-function attackRegister(condition, more = '', rounds = 3) {
+function attackRegister(condition, more = '', rounds = repetitions(1, 3)) {
   const dir = freshFolder()
   const source = `import { applyOp, protocol } from 'splitbrain/protocol'
 const p = protocol()
@@ -33,15 +35,32 @@ export default p.define({ roles: { n1 }, checks: ['nothing-lost'], ${more} })`
   return run(`chaos --mode ./mine.js --simulated --seed 1 --rounds ${rounds}`, dir)
 }
 
-describe('its power', LONG, () => {
-  test.each(['chaos-old-leader.md', 'chaos-minority.md'])('%s fails', async (name) => {
-    const { code, violated } = await run(`run ${join(ROOT, 'test/fixtures/chaos', name)} --simulated --repeat 3 --bail`)
-    expect([code, violated]).toEqual([1, expect.arrayContaining(['linearizable'])])
-  })
+describe('a saved round', LONG, () => {
+  const add = simulatedTable()
+  for (const [name, check] of Object.entries({
+    'chaos-old-leader': 'linearizable',
+    'chaos-minority': 'linearizable',
+    'volatile-answers': 'queue',
+    'reply-before-sync': 'nothing-lost',
+    'forget-sessions': 'invariants',
+    'no-fence': 'locks',
+  })) {
+    const result = add(readFileSync(join(ROOT, `test/fixtures/chaos/${name}.md`), 'utf8'))
+    test(`${name} breaks ${check}`, async () => {
+      const { status, checks } = await result()
+      expect([status, checks]).toEqual(['failed', expect.arrayContaining([expect.objectContaining({ name: check, verdict: 'invalid' })])])
+    })
+  }
+})
 
-  test.each(['volatile-answers', 'reply-before-sync', 'forget-sessions', 'no-fence'])("five rounds find Raft's %s", async (bug) => {
-    expect((await run(`chaos --simulated --seed 1 --rounds 5 --set bug=${bug}`)).code).toBe(1)
-  })
+describe('its power', LONG, () => {
+  test.each(['volatile-answers', 'reply-before-sync', 'forget-sessions', 'no-fence'])(
+    "five rounds find Raft's %s",
+    { tags: 'deep' },
+    async (bug) => {
+      expect((await run(`chaos --simulated --seed 1 --rounds 5 --set bug=${bug}`)).code).toBe(1)
+    },
+  )
 
   test.each([
     ['--set quorum=strict --set bug=count-at-once --seed 1', 'fresh-reads'],
@@ -52,7 +71,7 @@ describe('its power', LONG, () => {
   })
 
   test('the same rounds pass without a bug, and split the clients too', async () => {
-    const { code, err, suites } = await run('chaos --simulated --seed 1 --rounds 5 --strict')
+    const { code, err, suites } = await run(`chaos --simulated --seed 1 --rounds ${repetitions(1, 5)} --strict`)
     expect(code, err).toBe(0)
     for (const suite of suites) {
       expect(commandsOfChaos(suite)[0]).toMatch(/^partition n.* l\d \| n.* l\d$/)
@@ -64,7 +83,7 @@ describe('its power', LONG, () => {
 describe('a round', LONG, () => {
   test('adds a check, stops the run at its violation, and repeats by its command and by its file', async () => {
     const { code, violated, suites, dir } = await run(
-      'chaos --mode dynamo --nodes 3 --set r=1 --set w=1 --check linearizable --simulated --seed 1',
+      'chaos --mode dynamo --nodes 3 --set r=1 --set w=1 --check linearizable --simulated --seed 1 --length 2s --jobs 1',
     )
     expect([code, violated, suites.length]).toEqual([1, ['linearizable'], 1])
     const [{ reproduce, file, simulated }] = suites
@@ -160,7 +179,7 @@ test('chaos leaves the record of run --failed alone', LONG, async () => {
   const dir = freshFolder()
   writeFileSync(join(dir, 'a.md'), '---\nmode: raft\n---\n```lab\n> get a\n"1"\n```\n')
   await run('run a.md --simulated', dir)
-  await run('chaos --simulated --seed 1 --rounds 1', dir)
+  await run('chaos --simulated --seed 1 --rounds 1 --length 2s', dir)
   expect(await run('run --failed --simulated', dir)).toMatchObject({ code: 1, suites: [{ file: 'a.md' }] })
 })
 

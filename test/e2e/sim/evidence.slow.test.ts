@@ -15,18 +15,24 @@ async function report(line: string) {
 }
 
 describe('a refusal that lasts', LONG, () => {
-  test.each([
+  const BUGS = [
     ['an operation of the protocol', './busy.ts', 'stuck'],
     ['a cas', './refusals.js', 'keeps-locks'],
-  ])('breaks recovers for %s, but not in a schedule under the earlier rules', async (_, mode, bug) => {
-    const { code, invalid } = await report(`sim --mode ${mode} --bug ${bug} --seeds 1..40 --jobs 1`)
-    expect(code).toBe(1)
-    await run(`sim --mode ${mode} --bug ${bug} --seeds ${invalid[0]} --minimise --save ${bug}.schedule`)
+  ]
+
+  test.each(BUGS)('breaks recovers for %s in a saved schedule, but not under the earlier rules', async (_, __, bug) => {
     const saved = readFileSync(join(folder, `${bug}.schedule`), 'utf8')
-    expect(saved).toMatch(/recovers/)
-    expect((await run(`sim --schedule ${bug}.schedule`)).code).toBe(1)
+    expect(await run(`sim --schedule ${bug}.schedule`)).toMatchObject({ code: 1, out: expect.stringContaining('recovers') })
     writeFileSync(join(folder, 'earlier.schedule'), saved.replace('livenessRules 4', 'livenessRules 3'))
     expect((await run('sim --schedule earlier.schedule')).code).toBe(0)
+  })
+
+  test.each(BUGS)('is found and shrunk for %s', { tags: 'deep' }, async (_, mode, bug) => {
+    const { code, invalid } = await report(`sim --mode ${mode} --bug ${bug} --seeds 1..40 --jobs 1`)
+    expect(code).toBe(1)
+    await run(`sim --mode ${mode} --bug ${bug} --seeds ${invalid[0]} --minimise --save found-${bug}.schedule`)
+    expect(readFileSync(join(folder, `found-${bug}.schedule`), 'utf8')).toMatch(/recovers/)
+    expect((await run(`sim --schedule found-${bug}.schedule`)).code).toBe(1)
   })
 
   test.each(['./busy.ts', './refusals.js'])('is an answer in %s without its bug', async (mode) => {

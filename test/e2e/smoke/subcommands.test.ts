@@ -82,7 +82,7 @@ const SUITES = {
     test('fails a lab with a wrong answer', async () => expect(await exits(1, 'run wrong.md')).toContain('Bergen'))
   },
   chaos() {
-    const attack = (name) => `chaos --mode programs/${name}.ts --simulated --seed 1${quickOr(' --length 3s', '')}`
+    const attack = (name) => `chaos --mode programs/${name}.ts --simulated --seed 1 --length 3s`
     test('passes a durable register', async () => expect(await exits(0, `${attack('right')} --rounds 1`)).toContain('linearizable'))
     test('finds a lost write', SLOW, async () => expect(await exits(1, attack('wrong'))).toContain('invalid'))
     test('finds it by its search alone', async () => {
