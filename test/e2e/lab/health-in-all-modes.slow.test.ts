@@ -1,30 +1,42 @@
 /** Tests health under overload, faults of helpers, quick restarts and changes of members, through the built command. */
-import { readdirSync, writeFileSync } from 'node:fs'
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
+import { reasonsOf } from '../../runner/reports.mjs'
 import { freshFolder, ROOT, runBuilt } from '../built-cli-runner.ts'
+import { simulatedTable } from '../simulated-table.ts'
 
 const FIXTURES = join(ROOT, 'test/fixtures/health')
 const MUST_FAIL = ['restart-all.md', 'jobs-all-broken.md']
 
-describe.each([
-  ['simulated', ['--simulated'], {}],
-  ['real', [], { tags: 'deep' }],
-])('on the %s computer', (_, flags, options) => {
-  test.each(readdirSync(FIXTURES))('%s', options, async (name) => {
-    const { code, out } = await runBuilt(['run', join(FIXTURES, name), '--strict', ...flags])
+const addStrictly = simulatedTable('--strict')
+const add = simulatedTable()
+
+describe.each(readdirSync(FIXTURES))('%s', (name) => {
+  const result = addStrictly(readFileSync(join(FIXTURES, name), 'utf8'))
+  test('on the simulated computer', async () => {
+    const suite = await result()
+    expect(suite.status, reasonsOf(suite).join('\n')).toBe(MUST_FAIL.includes(name) ? 'failed' : 'passed')
+  })
+
+  test('on the real computer', { tags: 'deep' }, async () => {
+    const { code, out } = await runBuilt(['run', join(FIXTURES, name), '--strict'])
     expect(code, out).toBe(MUST_FAIL.includes(name) ? 1 : 0)
   })
 })
 
-async function run(front, commands, dir = freshFolder()) {
+function labOf(front, commands) {
   const lines = commands.split('; ').map((command) => `> ${command}`)
-  writeFileSync(join(dir, 'a.md'), ['---', ...front.split(', '), 'seed: 1', '---', '```lab', ...lines, '```'].join('\n'))
+  return ['---', ...front.split(', '), 'seed: 1', '---', '```lab', ...lines, '```'].join('\n')
+}
+
+async function run(front, commands, dir = freshFolder()) {
+  writeFileSync(join(dir, 'a.md'), labOf(front, commands))
   const { code, out, err } = await runBuilt(['run', 'a.md', '--simulated', '--json', '-'], '', dir)
   return { code, err, suite: JSON.parse(out || '{}').suites?.[0] }
 }
 
-test.each([
+for (const [front, commands] of [
   ['mode: jobs', 'cut b0 | n1; expect degraded; link b0 | all loss=100%; expect unhealthy'],
   ['mode: jobs, balancers: 2', 'cut b1 | all; expect degraded; expect predicted = degraded'],
   ['mode: jobs', 'kill q0; expect degraded; expect predicted = degraded'],
@@ -55,20 +67,25 @@ test.each([
   ['mode: gfs', 'append log a; kill all; expect unhealthy for 3s'],
   ['mode: raft', 'put a 1; set election=20s-21s; kill leader; wait 12s'],
   ['mode: raft', 'put a 1; always not unhealthy; leave follower; expect healthy for 1s'],
-])('%s: %s', async (front, commands) => {
-  const { code, err } = await run(front, commands)
-  expect(code, err).toBe(0)
-})
+]) {
+  const result = add(labOf(front, commands))
+  test(`${front}: ${commands}`, async () => {
+    const suite = await result()
+    expect(suite.status, reasonsOf(suite).join('\n')).toBe('passed')
+  })
+}
 
-test.each([
+for (const [front, ids] of [
   ['mode: raft, nodes: 3', 'n1 n2'],
   ['mode: dynamo', 'n1'],
   ['mode: sharded', 'v0'],
   ['mode: memcache', 'd0'],
-])('%s: a restart of %s breaks "always healthy"', async (front, ids) => {
-  const { suite } = await run(front, `put a 1; always healthy; restart ${ids}`)
-  expect(suite.checks).toContainEqual(expect.objectContaining({ name: 'always healthy', verdict: 'invalid' }))
-})
+]) {
+  const result = add(labOf(front, `put a 1; always healthy; restart ${ids}`))
+  test(`${front}: a restart of ${ids} breaks "always healthy"`, async () => {
+    expect((await result()).checks).toContainEqual(expect.objectContaining({ name: 'always healthy', verdict: 'invalid' }))
+  })
+}
 
 test.each([
   ['', 'expect unhealthy; expect unserved-ops > 50; expect not available', 1],

@@ -1,9 +1,10 @@
 /** Runs whole labs about the waits of `expect`, the rules of health, and the notes of a result, on the simulated computer. */
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { everyNth, SLOW } from '../../../quick-tier.ts'
 import { freshFolder, ROOT, runBuilt } from '../../built-cli-runner.ts'
+import { simulatedTable } from '../../simulated-table.ts'
 
 const FOLDER = join(ROOT, 'test/fixtures/core-lab')
 const RUNS = readFileSync(join(FOLDER, 'runs.tsv'), 'utf8')
@@ -15,17 +16,21 @@ async function runFile(file, ...flags) {
   const dir = freshFolder()
   const { code, out } = await runBuilt(['run', file, '--simulated', '--strict', '--seed', '1', '--json', '-', ...flags], '', dir)
   const [suite] = JSON.parse(out).suites
-  const commands = suite.cases.flatMap((block) => block.commands)
-  const failed = commands.find(({ passed }) => !passed)?.command
-  return { code, dir, suite, commands, failed, notes: (suite.notes ?? []).map((note) => note.code) }
+  return { code, dir, ...outcomeOf(suite) }
 }
 
+function outcomeOf(suite) {
+  const failed = suite.cases.flatMap((block) => block.commands).find(({ passed }) => !passed)?.command
+  return { suite, status: suite.status, failed, notes: (suite.notes ?? []).map((note) => note.code) }
+}
+
+const add = simulatedTable('--strict', '--seed', '1')
+
 /** A step that starts with `=` is an expected answer. */
-function runSteps(front, steps) {
-  const file = join(freshFolder(), 'lab.md')
+function testSteps(name, front, steps, judge) {
   const lines = steps.split('; ').map((step) => (step.startsWith('=') ? step.slice(1) : `> ${step}`))
-  writeFileSync(file, ['---', ...front, '---', '# Lab', '```lab', ...lines, '```', ''].join('\n'))
-  return runFile(file)
+  const result = add(['---', ...front, '---', '# Lab', '```lab', ...lines, '```', ''].join('\n'))
+  test(name, async () => judge(outcomeOf(await result())))
 }
 
 const RAFT = ['mode: raft', 'nodes: 3']
@@ -46,10 +51,10 @@ describe('a wait that expect adds leaves time for', () => {
     ['a renewed lease', RAFT, 'lock d for=1s as=c1; renew d for=2s as=c1; kill follower; expect leaders = 1; lock d as=c2; =fail held'],
     ['a load', RAFT, 'load start for=3s; kill follower; expect leaders = 1; mark; wait 500ms; expect acked > 0'],
   ]
-  test.each(everyNth(5, cases))('%s', async (_, front, steps) => {
-    const { code, failed, notes } = await runSteps(front, steps)
-    expect([code, failed, notes.includes('not-watched')]).toEqual([0, undefined, true])
-  })
+  for (const [name, front, steps] of everyNth(5, cases))
+    testSteps(name, front, steps, ({ status, failed, notes }) => {
+      expect([status, failed, notes.includes('not-watched')]).toEqual(['passed', undefined, true])
+    })
 })
 
 describe('a request that a wait has delayed past the end of a fault', () => {
@@ -60,10 +65,10 @@ describe('a request that a wait has delayed past the end of a fault', () => {
     ['gets none after the lab has waited for the end itself', 'expect healthy within 9s; put k w via=n2', []],
     ['gets none after a wait that is long enough', 'wait 4100ms; put k w via=n2', []],
   ]
-  test.skipIf(SLOW.skip).each(cases)('%s', async (_, steps, codes) => {
-    const { suite, failed } = await runSteps(DYNAMO, `put k v w=3; sleep n2 for=4s; expect not unhealthy; ${steps}`)
-    expect([failed, (suite.warnings ?? []).map(({ code }) => code)]).toEqual([undefined, codes])
-  })
+  for (const [name, steps, codes] of everyNth(5, cases))
+    testSteps(name, DYNAMO, `put k v w=3; sleep n2 for=4s; expect not unhealthy; ${steps}`, ({ suite, failed }) => {
+      expect([failed, (suite.warnings ?? []).map(({ code }) => code)]).toEqual([undefined, codes])
+    })
 })
 
 describe('a claim is still refuted', () => {
@@ -75,10 +80,8 @@ describe('a claim is still refuted', () => {
     ['beside a load that ends', 'put a 1; let old = leader; load start for=100ms; isolate leader', 'expect leader = $old'],
     ['after a lease was given back', 'lock d for=500ms; unlock d; disk all slow=4s; load start', 'expect unserved-ops = 0'],
   ]
-  test.each(everyNth(6, cases))('%s', async (_, steps, claim) => {
-    const { code, failed } = await runSteps(RAFT, `${steps}; ${claim}`)
-    expect([code, failed]).toEqual([1, claim])
-  })
+  for (const [name, steps, claim] of everyNth(6, cases))
+    testSteps(name, RAFT, `${steps}; ${claim}`, ({ status, failed }) => expect([status, failed]).toEqual(['failed', claim]))
 })
 
 describe('results', () => {
@@ -101,20 +104,24 @@ describe('results', () => {
     expect(await runFile(join(FOLDER, file))).toMatchObject({ code: 0, notes: ['not-watched'] })
   })
 
-  test.skipIf(SLOW.skip).each([
-    ['is unknown if it asks for a check but sends no request', [...RAFT, 'checks: linearizable'], 'kill leader', 4],
-    ['is unknown if no request succeeded', RAFT, 'kill all; put a 1; =fail timeout', 4],
-    ['gets a warning if nothing succeeded after its fault', RAFT, 'load start; wait 1s; kill n1 n2; expect acked >= 5', 4],
+  const cases = [
+    ['is unknown if it asks for a check but sends no request', [...RAFT, 'checks: linearizable'], 'kill leader', 'unknown'],
+    ['is unknown if no request succeeded', RAFT, 'kill all; put a 1; =fail timeout', 'unknown'],
+    ['gets a warning if nothing succeeded after its fault', RAFT, 'load start; wait 1s; kill n1 n2; expect acked >= 5', 'unknown'],
     [
       'needs no wait for a repair that ends a known failure',
       [...RAFT, 'limit: 2s'],
       'put a 1; kill follower; restart last; expect healthy',
-      0,
+      'passed',
     ],
-    ['finds Raft unhealthy at once without a majority', RAFT, 'put a 1; isolate all; expect unhealthy for 3s', 0],
-    ['may quote the reason of 0.5.0', DYNAMO, 'put a 1; isolate n3; wait 3s; status; =observed  degraded: no fallback node for n3; =*', 0],
-  ])('a lab %s', async (_, front, steps, exitCode) => {
-    const { code, failed } = await runSteps(front, steps)
-    expect([code, failed]).toEqual([exitCode, undefined])
-  })
+    ['finds Raft unhealthy at once without a majority', RAFT, 'put a 1; isolate all; expect unhealthy for 3s', 'passed'],
+    [
+      'may quote the reason of 0.5.0',
+      DYNAMO,
+      'put a 1; isolate n3; wait 3s; status; =observed  degraded: no fallback node for n3; =*',
+      'passed',
+    ],
+  ]
+  for (const [name, front, steps, wanted] of everyNth(6, cases))
+    testSteps(`a lab ${name}`, front, steps, ({ status, failed }) => expect([status, failed]).toEqual([wanted, undefined]))
 })

@@ -5,7 +5,9 @@ import { describe, expect, test } from 'vitest'
 import { commonSubjectsOf } from '../../../../src/lab/language/parser/expectation-parser.ts'
 import { loadMode } from '../../../../src/modes/load-mode.ts'
 import type { SuiteResult } from '../../../../src/report/result.ts'
+import { reasonsOf } from '../../../runner/reports.mjs'
 import { freshFolder, ROOT, runBuilt } from '../../built-cli-runner.ts'
+import { simulatedTable } from '../../simulated-table.ts'
 import { EARLY_CLAIMS, type FailingLab, LINK_FAULTS, RULES, STALE_PASSES, SUBJECTS, WARNINGS } from './labs.ts'
 
 const SERVICE = 'ports: { client: 17080 }\nnodes: 1\nenv: { HOST: "{real}", PORT: "{port.client}" }\nstart: [node, ./app.mjs]\n'
@@ -26,46 +28,65 @@ const REAL_IN_CI = [
 ]
 
 interface Outcome {
-  readonly code: number | null
-  readonly out: string
   readonly suite: SuiteResult
   /** The line of the marked command. */
   readonly line: number
 }
 
-async function runLab({ front = [], steps, needsProcesses }: Omit<FailingLab, 'reason'>, flags: readonly string[]): Promise<Outcome> {
-  const dir = freshFolder()
+function textOf({ front = [], steps }: Omit<FailingLab, 'reason'>) {
   const defaults = ['mode: raft', 'nodes: 1'].filter((usual) => !front.some((line) => line.split(':')[0] === usual.split(':')[0]))
   const head = ['---', ...defaults, ...front, 'seed: 1', 'checks: none', '---', '```lab']
   const body = steps.map((step) => (step.startsWith('=') ? step.slice(1) : `> ${step.replace(/^!/, '')}`))
-  writeFileSync(join(dir, 'lab.md'), [...head, ...body, '```', ''].join('\n'))
-  if (needsProcesses) {
+  return { text: [...head, ...body, '```', ''].join('\n'), line: head.length + steps.findIndex((step) => step.startsWith('!')) + 1 }
+}
+
+const add = simulatedTable('--strict')
+
+function simulated(lab: Omit<FailingLab, 'reason'>): () => Promise<Outcome> {
+  const { text, line } = textOf(lab)
+  const result = add(text)
+  return async () => ({ suite: await result(), line })
+}
+
+async function runOnProcesses(lab: FailingLab): Promise<Outcome> {
+  const dir = freshFolder()
+  const { text, line } = textOf(lab)
+  writeFileSync(join(dir, 'lab.md'), text)
+  if (lab.needsProcesses) {
     writeFileSync(join(dir, 'service.yaml'), SERVICE)
     cpSync(join(ROOT, 'test/fixtures/orders-app.mjs'), join(dir, 'app.mjs'))
     cpSync(join(ROOT, 'examples/maelstrom'), join(dir, 'maelstrom'), { recursive: true })
   }
-  const { code, out, err } = await runBuilt(['run', 'lab.md', '--strict', '--json', 'result.json', ...flags], '', dir)
+  const { code, err } = await runBuilt(['run', 'lab.md', '--strict', '--json', 'result.json'], '', dir)
   expect(code, err).not.toBe(2)
   const [suite] = JSON.parse(readFileSync(join(dir, 'result.json'), 'utf8')).suites
-  return { code, out, suite, line: head.length + steps.findIndex((step) => step.startsWith('!')) + 1 }
+  expect(code, err).toBe(suite.status === 'failed' ? 1 : 4)
+  return { suite, line }
 }
 
-function expectFailure({ code, out, suite, line }: Outcome, reason: RegExp): void {
+function expectFailure({ suite, line }: Outcome, reason: RegExp): void {
   const commands = suite.cases.flatMap((block) => block.commands)
   const lineOf = (rule: string): number | undefined => commands.find(({ command }) => command === rule)?.line
   const failures = [
     ...commands.filter(({ passed }) => !passed).map((failed) => [failed.line, failed.actual]),
     ...suite.checks.filter(({ passed }) => !passed).map(({ name, why }) => [lineOf(name), why]),
   ]
-  expect([code, failures], out).toEqual([1, [[line, expect.stringMatching(reason)]]])
+  expect([suite.status, failures], reasonsOf(suite).join('\n')).toEqual(['failed', [[line, expect.stringMatching(reason)]]])
 }
 
-function expectWarning({ code, out, suite, line }: Outcome, reason: RegExp): void {
-  expect([code, suite.warnings, suite.exercised?.faults], out).toMatchObject([4, [{ line, code: expect.stringMatching(reason) }], []])
+function expectWarning({ suite, line }: Outcome, reason: RegExp): void {
+  expect([suite.status, suite.warnings, suite.exercised?.faults], reasonsOf(suite).join('\n')).toMatchObject([
+    'unknown',
+    [{ line, code: expect.stringMatching(reason) }],
+    [],
+  ])
 }
 
-function expectStalePass({ code, out, suite, line }: Outcome, reason: RegExp): void {
-  expect([code, suite.warnings], out).toMatchObject([4, [{ line, code: expect.stringMatching(reason) }]])
+function expectStalePass({ suite, line }: Outcome, reason: RegExp): void {
+  expect([suite.status, suite.warnings], reasonsOf(suite).join('\n')).toMatchObject([
+    'unknown',
+    [{ line, code: expect.stringMatching(reason) }],
+  ])
 }
 
 test('every kind of subject has a lab that must fail', async () => {
@@ -85,94 +106,131 @@ describe.each([
   ['a warning', WARNINGS, expectWarning],
 ])('%s', (_, labs, judge) => {
   for (const [name, lab] of Object.entries(labs)) {
-    if (!lab.needsProcesses) test(`${name}, simulated`, async () => judge(await runLab(lab, ['--simulated']), lab.reason))
+    const outcome = lab.needsProcesses ? null : simulated(lab)
+    if (outcome !== null) test(`${name}, simulated`, async () => judge(await outcome(), lab.reason))
     const tier = REAL_IN_CI.includes(name) ? {} : { tags: 'deep' }
     test.runIf(!lab.needsProcesses || process.platform === 'linux')(`${name}, on real processes`, tier, async () =>
-      judge(await runLab(lab, []), lab.reason),
+      judge(await runOnProcesses(lab), lab.reason),
     )
   }
 })
 
 describe('a similar lab that is right passes strictly', () => {
-  async function faultsOf(steps: readonly string[], ...front: readonly string[]): Promise<readonly string[] | undefined> {
-    const { code, out, suite } = await runLab({ front, steps }, ['--simulated'])
-    expect(code, out).toBe(0)
-    return suite.exercised?.faults.map(({ command }) => command)
+  function passes(name: string, front: readonly string[], steps: readonly string[], judge: (outcome: Outcome) => void): void {
+    const result = simulated({ front, steps })
+    test(name, async () => {
+      const outcome = await result()
+      expect(outcome.suite.status, reasonsOf(outcome.suite).join('\n')).toBe('passed')
+      judge(outcome)
+    })
   }
 
-  test('each network fault with a request on its link', async () => {
-    const steps = LINK_FAULTS.flatMap((fault) => [fault, 'put a 1 as=c7', '=*', 'put a 2 as=c7', '=*', 'recover'])
-    expect(await faultsOf(steps)).toEqual(LINK_FAULTS)
-  })
+  const faultsOf = ({ suite }: Outcome) => suite.exercised?.faults.map(({ command }) => command)
+  const withFaults = (faults: readonly string[]) => (outcome: Outcome) => expect(faultsOf(outcome)).toEqual(faults)
+  const withFaultCount = (count: number) => (outcome: Outcome) => expect(faultsOf(outcome)).toHaveLength(count)
+  const THREE = ['nodes: 3']
+  const FIVE = ['nodes: 5']
+  const DISK_AND_CLOCK = ['disk n1 slow=50ms', 'clock n1 +5s', 'disk n1 full', 'disk n1 fail']
 
-  test('chaos without any request', async () => {
-    expect(await faultsOf(['chaos start faults=cut,loss every=200ms', 'wait 3s', 'chaos stop'], 'nodes: 5')).not.toEqual([])
-  })
+  passes(
+    'each network fault with a request on its link',
+    [],
+    LINK_FAULTS.flatMap((fault) => [fault, 'put a 1 as=c7', '=*', 'put a 2 as=c7', '=*', 'recover']),
+    withFaults(LINK_FAULTS),
+  )
 
-  test('a claim about an effect that soon passes', async () => {
-    expect(await faultsOf(['kill leader', 'kill random(1)', 'expect leaders = 0', 'expect leaders = 1'], 'nodes: 5')).toHaveLength(2)
-  })
+  passes('chaos without any request', FIVE, ['chaos start faults=cut,loss every=200ms', 'wait 3s', 'chaos stop'], (outcome) =>
+    expect(faultsOf(outcome)).not.toEqual([]),
+  )
 
-  test('a claim about the moment before a fault shows, with "for"', async () => {
-    expect(await faultsOf(['isolate all', 'expect leaders = 1 for 10ms', 'expect leaders = 0'], 'nodes: 3')).toHaveLength(1)
-  })
+  passes(
+    'a claim about an effect that soon passes',
+    FIVE,
+    ['kill leader', 'kill random(1)', 'expect leaders = 0', 'expect leaders = 1'],
+    withFaultCount(2),
+  )
 
-  test('each fault of a disk or clock with a write', async () => {
-    const faults = ['disk n1 slow=50ms', 'clock n1 +5s', 'disk n1 full', 'disk n1 fail']
-    expect(await faultsOf(faults.flatMap((fault) => [fault, 'put a 1', '=*', 'recover']))).toEqual(faults)
-  })
+  passes(
+    'a claim about the moment before a fault shows, with "for"',
+    THREE,
+    ['isolate all', 'expect leaders = 1 for 10ms', 'expect leaders = 0'],
+    withFaultCount(1),
+  )
 
-  test('counters and a latency after "mark"', async () => {
-    const claims = ['expect acked >= 20', 'expect latency(p50) < 1s', 'expect unserved-ops = 0']
-    expect(await faultsOf(['load start', 'wait 1s', 'kill follower', 'mark', ...claims], 'nodes: 3')).toHaveLength(1)
-  })
+  passes(
+    'each fault of a disk or clock with a write',
+    [],
+    DISK_AND_CLOCK.flatMap((fault) => [fault, 'put a 1', '=*', 'recover']),
+    withFaults(DISK_AND_CLOCK),
+  )
 
-  test('a limit right after a fault and "mark", since it is watched', async () => {
-    expect(await faultsOf(['put a 1', 'kill follower', 'mark', 'expect elections = 0'], 'nodes: 3')).toHaveLength(1)
-  })
+  passes(
+    'counters and a latency after "mark"',
+    THREE,
+    ['load start', 'wait 1s', 'kill follower', 'mark', 'expect acked >= 20', 'expect latency(p50) < 1s', 'expect unserved-ops = 0'],
+    withFaultCount(1),
+  )
 
-  test('a claim that cannot wait for a request gets a note', async () => {
-    const steps = ['put a 1', 'let old = leader', 'cut $old | followers', 'put a 2 &', '=*', '!expect role($old) = leader', 'wait 1s']
-    const { code, suite, line } = await runLab({ front: ['nodes: 3'], steps }, ['--simulated'])
-    expect([code, suite.notes]).toMatchObject([0, [{ code: 'not-watched', line }]])
-  })
+  passes(
+    'a limit right after a fault and "mark", since it is watched',
+    THREE,
+    ['put a 1', 'kill follower', 'mark', 'expect elections = 0'],
+    withFaultCount(1),
+  )
 
-  test('only a claim that held before the change waits, and its answer names the change', async () => {
-    const steps = ['put a 1', 'let old = leader', 'kill follower', 'expect failed = 1', 'expect leader = $old', 'expect leaders = 1']
-    const { code, suite } = await runLab({ front: ['nodes: 3'], steps }, ['--simulated'])
-    const waitedFor = suite.cases[0]?.commands.slice(3).map(({ facts }) => facts?.waitedFor)
-    expect([code, waitedFor]).toEqual([0, [undefined, 'kill follower', undefined]])
-  })
+  passes(
+    'a claim that cannot wait for a request gets a note',
+    THREE,
+    ['put a 1', 'let old = leader', 'cut $old | followers', 'put a 2 &', '=*', '!expect role($old) = leader', 'wait 1s'],
+    ({ suite, line }) => expect(suite.notes).toMatchObject([{ code: 'not-watched', line }]),
+  )
 
-  test('a claim that the next change, a scheduled repair, makes false', async () => {
-    const steps = ['put a 1', 'let behind = follower', 'expect local(a, all) = 1', 'cut $behind | rest', 'put a 2', 'after 1s heal']
-    const claim = ['set reads=lease', 'expect local(a, $behind) = 1', 'expect local(a, $behind) = 2']
-    expect(await faultsOf([...steps, ...claim], 'nodes: 3')).toHaveLength(1)
-  })
+  passes(
+    'only a claim that held before the change waits, and its answer names the change',
+    THREE,
+    ['put a 1', 'let old = leader', 'kill follower', 'expect failed = 1', 'expect leader = $old', 'expect leaders = 1'],
+    ({ suite }) =>
+      expect(suite.cases[0]?.commands.slice(3).map(({ facts }) => facts?.waitedFor)).toEqual([undefined, 'kill follower', undefined]),
+  )
 
-  test('a claim about a fault whose repair is scheduled', async () => {
-    const steps = ['put a 1', 'let old = leader', 'let down = follower', 'kill $down', 'after 5s restart $down', 'expect leader = $old']
-    expect(await faultsOf([...steps, 'wait 1s', 'expect degraded', 'expect healthy within 10s'], 'nodes: 3')).toHaveLength(1)
-  })
+  const BEHIND = ['put a 1', 'let behind = follower', 'expect local(a, all) = 1', 'cut $behind | rest', 'put a 2', 'after 1s heal']
+  passes(
+    'a claim that the next change, a scheduled repair, makes false',
+    THREE,
+    [...BEHIND, 'set reads=lease', 'expect local(a, $behind) = 1', 'expect local(a, $behind) = 2'],
+    withFaultCount(1),
+  )
 
-  test('a successor that takes longer than the default time', async () => {
-    expect(await faultsOf(['put a 1', 'kill n1', 'expect primary != n1'], 'mode: primary', 'nodes: 3', 'lease: 4s')).toHaveLength(1)
-  })
+  const DOWN = ['put a 1', 'let old = leader', 'let down = follower', 'kill $down', 'after 5s restart $down', 'expect leader = $old']
+  passes(
+    'a claim about a fault whose repair is scheduled',
+    THREE,
+    [...DOWN, 'wait 1s', 'expect degraded', 'expect healthy within 10s'],
+    withFaultCount(1),
+  )
 
-  test('a very long timeout after a fault that is over', async () => {
-    const steps = ['put a 1', 'restart n3', 'expect primary = n1']
-    expect(await faultsOf(steps, 'mode: primary', 'nodes: 3', 'silence: 40s')).toHaveLength(1)
-  })
+  passes(
+    'a successor that takes longer than the default time',
+    ['mode: primary', ...THREE, 'lease: 4s'],
+    ['put a 1', 'kill n1', 'expect primary != n1'],
+    withFaultCount(1),
+  )
 
-  test('a mode\'s subject with the name of the statement "used"', async () => {
-    expect(await faultsOf(['submit web', 'expect used(n1) != none'], 'mode: borg', 'nodes: 3')).toEqual([])
-  })
+  passes(
+    'a very long timeout after a fault that is over',
+    ['mode: primary', ...THREE, 'silence: 40s'],
+    ['put a 1', 'restart n3', 'expect primary = n1'],
+    withFaultCount(1),
+  )
 
-  test('a comparison with no leader', async () => {
-    expect(await faultsOf(['kill n1', 'expect leader = none'])).toHaveLength(1)
-  })
+  passes(
+    'a mode\'s subject with the name of the statement "used"',
+    ['mode: borg', ...THREE],
+    ['submit web', 'expect used(n1) != none'],
+    withFaults([]),
+  )
 
-  test('the removal of a node, which counts as a fault', async () => {
-    expect(await faultsOf(['put a 1', 'remove n5'], 'mode: dynamo', 'nodes: 5')).toEqual(['remove n5'])
-  })
+  passes('a comparison with no leader', [], ['kill n1', 'expect leader = none'], withFaultCount(1))
+
+  passes('the removal of a node, which counts as a fault', ['mode: dynamo', ...FIVE], ['put a 1', 'remove n5'], withFaults(['remove n5']))
 })
