@@ -31,14 +31,15 @@ function traceInPage(file: string, idleTicks: readonly number[]) {
   })
 }
 
-it.each(['raft', 'dynamo'])('in %s mode, hints and idle ticks change no event by a microsecond', async (mode) => {
-  const file = join(freshFolder(), 'level.md')
-  const rules = ['goal: none', 'best: 1', 'hint: one', ...MOVES.map((move) => `move: ${move}`)].join('\n')
-  const blocks = [`challenge\n${rules}`, 'todo attack', 'check attack\n> expect faults > 9']
-  writeFileSync(file, `---\nmode: ${mode}\nseed: 3\n---\n${blocks.map((block) => `\`\`\`lab ${block}\n\`\`\`\n`).join('')}`)
-  const inTerminal = await withChallenge(file, ({ type, trace }) => type(...MOVES).then(trace))
-  expect(inTerminal.length).toBeGreaterThan(MOVES.length)
-  expect(await traceInPage(file, [0, 1, 2, 3, 4, 5, 6, 7])).toEqual(inTerminal)
-  // After this many ticks a move is too late, and the game replays the earlier ones.
-  expect(await traceInPage(file, [0, 9, 40, 8])).toEqual(inTerminal)
-})
+for (const [mode, tags] of Object.entries({ raft: ['deep'], dynamo: [] }))
+  it(`in ${mode} mode, hints and idle ticks change no event by a microsecond`, { tags }, async () => {
+    const file = join(freshFolder(), 'level.md')
+    const rules = ['goal: none', 'best: 1', 'hint: one', ...MOVES.map((move) => `move: ${move}`)].join('\n')
+    const blocks = [`challenge\n${rules}`, 'todo attack', 'check attack\n> expect faults > 9']
+    writeFileSync(file, `---\nmode: ${mode}\nseed: 3\n---\n${blocks.map((block) => `\`\`\`lab ${block}\n\`\`\`\n`).join('')}`)
+    const inTerminal = await withChallenge(file, ({ type, trace }) => type(...MOVES).then(trace))
+    expect(inTerminal.length).toBeGreaterThan(MOVES.length)
+    expect(await traceInPage(file, [0, 1, 2, 3, 4, 5, 6, 7])).toEqual(inTerminal)
+    // After this many ticks a move is too late, and the game replays the earlier ones.
+    expect(await traceInPage(file, [0, 9, 40, 8])).toEqual(inTerminal)
+  })

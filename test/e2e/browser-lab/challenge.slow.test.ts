@@ -80,7 +80,7 @@ describeInChromium('a challenge in the page', (visit) => {
     ),
   )
 
-  it('shows the solution after the hints, and then keeps no score', { timeout: TEST_MS }, async () =>
+  it('shows the solution after the hints, and then keeps no score', { timeout: TEST_MS, tags: 'deep' }, async () =>
     visit(
       await writePage([NAME]),
       async (page) => {

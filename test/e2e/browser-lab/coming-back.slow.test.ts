@@ -53,8 +53,9 @@ describeInChromium('coming back to the page', (visit) => {
   beforeAll(async () => {
     url = await pageOf(LAB, folder)
   })
-  const test = (name: string, fragment: string, look: (page: Page) => Promise<void>): void =>
-    it(name, { timeout: TEST_MS }, () => visit(`${url}#${fragment}`, look, CALM))
+  const tagged = (tags: string[]) => (name: string, fragment: string, look: (page: Page) => Promise<void>) =>
+    it(name, { timeout: TEST_MS, tags }, () => visit(`${url}#${fragment}`, look, CALM))
+  const [test, deepTest] = [tagged([]), tagged(['deep'])]
 
   test("keeps a link's settings and view, and continues a free lab", 'nodes=3&view=picture&mode=dynamo&seed=random', async (page) => {
     const setup = { mode: 'dynamo', settings: { nodes: '3', seed: 'random' } }
@@ -72,7 +73,7 @@ describeInChromium('coming back to the page', (visit) => {
     expect((await sessionAfter(page, 'splitbrain.startAgain()')).phase.name).toBe('running')
   })
 
-  test("counts one's own run after a command in the past, Back and a reload", 'lesson=mine', async (page) => {
+  deepTest("counts one's own run after a command in the past, Back and a reload", 'lesson=mine', async (page) => {
     await submit(page, 'put first mine')
     await submitInPast(page, 'put second mine')
     expect(await keysOf(page)).toEqual(['second'])
@@ -89,7 +90,7 @@ describeInChromium('coming back to the page', (visit) => {
     expect(await keysOf(page)).toEqual([])
   })
 
-  test("stores nothing of another person's link", 'lesson=mine', async (page) => {
+  deepTest("stores nothing of another person's link", 'lesson=mine', async (page) => {
     await submit(page, 'put theirs mine')
     const link = `#${(await stateOf(page)).saved.fragment}`
     await sessionAfter(page, "splitbrain.start({ lesson: 'mine' })")
@@ -107,7 +108,7 @@ describeInChromium('coming back to the page', (visit) => {
     expect(await keysOf(page)).toEqual(['own'])
   })
 
-  test('continues although the browser refuses storage', 'lesson=mine', async (page) => {
+  deepTest('continues although the browser refuses storage', 'lesson=mine', async (page) => {
     await page.addInitScript("Object.defineProperty(window, 'localStorage', { get() { throw new Error('refused') } })")
     await reload(page)
     await submit(page, 'put first mine')
@@ -117,7 +118,7 @@ describeInChromium('coming back to the page', (visit) => {
     expect(await keysOf(page)).toEqual(['first', 'second'])
   })
 
-  test('returns to a run that stopped at a limit, also if its replay differs', 'mode=raft', async (page) => {
+  deepTest('returns to a run that stopped at a limit, also if its replay differs', 'mode=raft', async (page) => {
     const phase = async () => (await stateOf(page)).phase.name
     await submit(page, 'speed 1')
     await page.evaluate(() => splitbrain.submit('reset mode=jobs nodes=16 balancers=8'))
@@ -131,7 +132,7 @@ describeInChromium('coming back to the page', (visit) => {
     await expect.poll(phase, POLL).toBe('stopped')
   })
 
-  test('keeps the runs of two frames apart', 'mode=raft', async (page) => {
+  deepTest('keeps the runs of two frames apart', 'mode=raft', async (page) => {
     writeFileSync(join(folder, 'course.html'), '<iframe src="splitbrain.html#lesson=mine" width=800 height=300></iframe>'.repeat(2))
     const course = await page.context().newPage()
     await course.goto(new URL('course.html', url).href)
@@ -161,24 +162,25 @@ describeInChromium('coming back to the page', (visit) => {
   const STEPS = ['put a mine', 'put b mine', 'put c mine'].map((line) => `Write.\n\n\`\`\`lab\n> ${line}\n\`\`\`\n\n`)
   const QUESTION = '```predict\nDoes it work?\n- [x] yes\n- [ ] no\nbecause: it does\n```\n\n'
   const ASKING = `---\nmode: raft\nnodes: 3\n---\n# Mine\n\n${STEPS[0]}${QUESTION}${STEPS[1]}${STEPS[2]}`
-  it.each([
+  for (const [what, before, after, keys, tags = ['deep']] of [
     ['its prose', 'Write.', 'First a word.\n\nThen write.', ['a', 'b']],
     ['a setting that delays the start', 'nodes: 3', 'nodes: 3\nelection: 3000-4000ms', ['a', 'b']],
-    ['its steps, up to a new one', STEPS[1], STEPS[1].replace('put b', 'put new') + STEPS[1], ['a']],
+    ['its steps, up to a new one', STEPS[1], STEPS[1].replace('put b', 'put new') + STEPS[1], ['a'], []],
     ['its steps, up to a removed one', STEPS[1], '', ['a']],
     ['a question, up to that question', '- [x] yes\n- [ ] no', '- [ ] no\n- [x] yes', ['a']],
-  ])('continues a lesson after an edit of %s', { timeout: TEST_MS }, async (_, before, after, keys) => {
-    const own = freshFolder()
-    const look = async (page: Page) => {
-      await takeLesson(page, { onCard: async (main) => main === 'run' && (await keysOf(page)).length === 2 })
-      await pageOf(ASKING.replace(before, after), own)
-      expect(await reload(page)).toMatchObject({ hasLostRun: false, hasCaughtUp: true })
-      await page.locator('.notice').waitFor()
-      expect(await keysOf(page)).toEqual(keys)
-      expect(await takeLesson(page)).toMatchObject({ passed: true })
-      expect(await storedProgress(page, 'mine')).toMatchObject({ asked: 1, finishedAt: expect.any(String) })
-      expect(await reload(page)).toMatchObject({ hasLostRun: false, hasCaughtUp: false })
-    }
-    await visit(`${await pageOf(ASKING, own)}#lesson=mine`, look, CALM)
-  })
+  ])
+    it(`continues a lesson after an edit of ${what}`, { timeout: TEST_MS, tags }, async () => {
+      const own = freshFolder()
+      const look = async (page: Page) => {
+        await takeLesson(page, { onCard: async (main) => main === 'run' && (await keysOf(page)).length === 2 })
+        await pageOf(ASKING.replace(before, after), own)
+        expect(await reload(page)).toMatchObject({ hasLostRun: false, hasCaughtUp: true })
+        await page.locator('.notice').waitFor()
+        expect(await keysOf(page)).toEqual(keys)
+        expect(await takeLesson(page)).toMatchObject({ passed: true })
+        expect(await storedProgress(page, 'mine')).toMatchObject({ asked: 1, finishedAt: expect.any(String) })
+        expect(await reload(page)).toMatchObject({ hasLostRun: false, hasCaughtUp: false })
+      }
+      await visit(`${await pageOf(ASKING, own)}#lesson=mine`, look, CALM)
+    })
 })

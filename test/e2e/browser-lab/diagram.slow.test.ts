@@ -53,7 +53,7 @@ describeInChromium('the space-time diagram', (visit) => {
     }),
   )
 
-  it('shows the same card of a lesson in its other mode', { timeout: TEST_MS }, () =>
+  it('shows the same card of a lesson in its other mode', { timeout: TEST_MS, tags: 'deep' }, () =>
     at('lesson=dynamo/cap&card=8', async (page) => {
       const lastAnswer = async () => (await stateOf(page)).scene.commands.at(-1).answer
       await restsAt(page, 7)
@@ -71,7 +71,7 @@ describeInChromium('the space-time diagram', (visit) => {
   )
 
   it('draws the faults, the losses and the quorum of a free lab', { timeout: TEST_MS }, () =>
-    at('mode=dynamo&nodes=3&w=2', async (page) => {
+    at('mode=dynamo&nodes=3&w=2&seed=1', async (page) => {
       await opened(page)
       await button(page, 'Diagram').click()
       await button(page, 'Quorum').click()

@@ -12,6 +12,8 @@ const RELEASES = join(ROOT, 'test', 'fixtures', 'releases')
 const CALM = { reducedMotion: 'reduce' } as const
 const fileOf = (release: string): string => join(RELEASES, release, 'stored', 'page.json')
 const releases = readdirSync(RELEASES).filter((release) => existsSync(fileOf(release)))
+/** The first release with a page, and the latest one. */
+const IN_CI = ['92cc8804', '4a9cd0ab']
 
 describeInChromium("today's page", (visit) => {
   let url: string
@@ -21,10 +23,11 @@ describeInChromium("today's page", (visit) => {
 
   describe.each(releases)('after release %s', { timeout: 300_000 }, (release) => {
     const { links, storage, lessons, unfinished } = JSON.parse(readFileSync(fileOf(release), 'utf8'))
+    const tags = IN_CI.includes(release) ? [] : ['deep']
 
     // A new version may send other datagrams, so this compares the results and not the link's hash.
     for (const { name, fragment, atMs, nodes, answers, passed, round } of links)
-      it(`opens the link of ${name} to the same results`, async () => {
+      it(`opens the link of ${name} to the same results`, { tags }, async () => {
         const look = async (page) => ({ ...(await opened(page)), shownRound: round && (await roundIn(page)) })
         const { phase, moment, scene, shownRound } = await visit(url + fragment, look, CALM)
         expect(phase).toEqual({ name: 'running' })
@@ -36,7 +39,7 @@ describeInChromium("today's page", (visit) => {
         expect(scene?.commands.map(({ text, answer }) => ({ text, status: answer?.status, value: answer?.value }))).toMatchObject(shown)
       })
 
-    it('shows the stored progress', () =>
+    it('shows the stored progress', { tags }, () =>
       visit(
         url,
         async (page) => {
@@ -49,36 +52,41 @@ describeInChromium("today's page", (visit) => {
             expect(await page.locator(`[data-name="${name}"]`).getAttribute('data-status')).toBe(status)
         },
         CALM,
-      ))
+      ),
+    )
 
     if (unfinished === undefined) return
     // A wrong hash stands for a later page that sends other datagrams, and so has to catch up with the run.
-    it.each([
-      ['as it was stored', (runs: string) => runs],
-      ['if its replay differs', (runs: string) => runs.replaceAll(/hash=\w+/g, 'hash=0123456789abcdef')],
-    ])('continues the unfinished lesson at the same place, %s', (_, change) => {
-      const { lesson, ...place } = unfinished
-      const look = async (page) => {
-        await opened(page)
-        // The key of the runs has the path of the page, as if today's page had replaced the release's.
-        const runsKey = Object.keys(storage).find((key) => key.startsWith('splitbrain/runs/'))
-        const items = { ...storage, [`splitbrain/runs${new URL(url).pathname}`]: change(storage[runsKey]) }
-        await page.evaluate((all) => void Object.assign(localStorage, all), items)
-        await page.evaluate((name) => splitbrain.openLesson(name), lesson)
-        await page.waitForFunction((name) => splitbrain.state.setup?.lesson === name && splitbrain.state.lesson?.motion === 'still', lesson)
-        const { hasLostRun, scene, lesson: card } = await opened(page)
-        expect(hasLostRun).toBe(false)
-        const nodes = scene?.nodes.map(({ state }) => state)
-        expect({ heading: card?.heading, nodes, commands: scene?.commands.map(({ text }) => text) }).toEqual(place)
-        expect(await takeLesson(page)).toMatchObject({ passed: true })
-        expect(await storedProgress(page, lesson)).toMatchObject({ right: 1, asked: 1, finishedAt: expect.any(String) })
-      }
-      return visit(url, look, CALM)
-    })
+    for (const [how, change, options] of [
+      ['as it was stored', (runs: string) => runs, { tags }],
+      ['if its replay differs', (runs: string) => runs.replaceAll(/hash=\w+/g, 'hash=0123456789abcdef'), { tags: 'deep' }],
+    ])
+      it(`continues the unfinished lesson at the same place, ${how}`, options, () => {
+        const { lesson, ...place } = unfinished
+        const look = async (page) => {
+          await opened(page)
+          // The key of the runs has the path of the page, as if today's page had replaced the release's.
+          const runsKey = Object.keys(storage).find((key) => key.startsWith('splitbrain/runs/'))
+          const items = { ...storage, [`splitbrain/runs${new URL(url).pathname}`]: change(storage[runsKey]) }
+          await page.evaluate((all) => void Object.assign(localStorage, all), items)
+          await page.evaluate((name) => splitbrain.openLesson(name), lesson)
+          await page.waitForFunction(
+            (name) => splitbrain.state.setup?.lesson === name && splitbrain.state.lesson?.motion === 'still',
+            lesson,
+          )
+          const { hasLostRun, scene, lesson: card } = await opened(page)
+          expect(hasLostRun).toBe(false)
+          const nodes = scene?.nodes.map(({ state }) => state)
+          expect({ heading: card?.heading, nodes, commands: scene?.commands.map(({ text }) => text) }).toEqual(place)
+          expect(await takeLesson(page)).toMatchObject({ passed: true })
+          expect(await storedProgress(page, lesson)).toMatchObject({ right: 1, asked: 1, finishedAt: expect.any(String) })
+        }
+        return visit(url, look, CALM)
+      })
   })
 
   // The release stored no such run for the tests, so this one is the first three inputs of its link to the finished lesson.
-  it('continues an unfinished lesson of version 0.4.0, whose text has changed since', { timeout: 300_000 }, () => {
+  it('continues an unfinished lesson of version 0.4.0, whose text has changed since', { timeout: 300_000, tags: 'deep' }, () => {
     const lesson = 'election/kill-the-leader'
     const fragment = `lesson=${lesson}&advance=760&choose=2960:1&try=2980:kill+leader&until=6620&build=0.4.0-145c290d&hash=0123456789abcdef`
     const look = async (page) => {

@@ -61,7 +61,8 @@ describeInChromium("a lesson's card", (visit) => {
     writeFileSync(join(folder, 'mine.md'), LAB)
     url = await writePage(['mine.md'], folder)
   })
-  const test = (name: string, look: (page: Page) => Promise<void>): void => it(name, { timeout: TEST_MS }, () => visit(url, look, CALM))
+  const test = (name: string, look: (page: Page) => Promise<void>, tags = []): void =>
+    it(name, { timeout: TEST_MS, tags }, () => visit(url, look, CALM))
 
   test('rests at its claim, and shows the moment of each line', async (page) => {
     await runFirstBlock(page)
@@ -88,29 +89,33 @@ describeInChromium("a lesson's card", (visit) => {
     await expect.poll(shownLines, POLL).toBe(brief + 2)
   })
 
-  test('rests again after Back, a reload and a link, and takes a command at the end of its step', async (page) => {
-    await runFirstBlock(page)
-    await takeLesson(page, { onCard: (main) => main === 'task' })
-    await showsDead(page, [])
-    for (let turns = 0; turns < 2; turns++) await react(page, () => button(page, 'Back').click())
-    await showsDead(page, ['n1', 'n2'])
-    await page.reload()
-    const { session } = await opened(page)
-    await showsDead(page, ['n1', 'n2'])
-    await action(page, 'next').waitFor()
+  test(
+    'rests again after Back, a reload and a link, and takes a command at the end of its step',
+    async (page) => {
+      await runFirstBlock(page)
+      await takeLesson(page, { onCard: (main) => main === 'task' })
+      await showsDead(page, [])
+      for (let turns = 0; turns < 2; turns++) await react(page, () => button(page, 'Back').click())
+      await showsDead(page, ['n1', 'n2'])
+      await page.reload()
+      const { session } = await opened(page)
+      await showsDead(page, ['n1', 'n2'])
+      await action(page, 'next').waitFor()
 
-    await button(page, 'Copy link').click()
-    const copied = () => page.evaluate(() => navigator.clipboard.readText())
-    await expect.poll(copied, POLL).toContain('#')
-    const link = await copied()
-    await typeCommand(page, 'kill n3')
-    await showsDead(page, ['n3'])
-    expect(await stateOf(page)).toMatchObject({ session, lesson: { shownLine: null } })
+      await button(page, 'Copy link').click()
+      const copied = () => page.evaluate(() => navigator.clipboard.readText())
+      await expect.poll(copied, POLL).toContain('#')
+      const link = await copied()
+      await typeCommand(page, 'kill n3')
+      await showsDead(page, ['n3'])
+      expect(await stateOf(page)).toMatchObject({ session, lesson: { shownLine: null } })
 
-    await page.goto('about:blank')
-    await page.goto(link)
-    await showsDead(page, ['n1', 'n2'])
-  })
+      await page.goto('about:blank')
+      await page.goto(link)
+      await showsDead(page, ['n1', 'n2'])
+    },
+    ['deep'],
+  )
 
   test('is turned by keys, unless a control needs them', async (page) => {
     await action(page, 'next').waitFor()

@@ -55,28 +55,32 @@ describeInChromium('a lesson in the page', (visit) => {
   })
   const inLesson = (lesson: string, look, options = CALM) => visit(`${url}#lesson=${lesson}`, look, options)
 
-  it.each([false, true])('fits a phone on every card, and is taken by touch (all controls: %s)', { timeout: TEST_MS }, (showsAll) =>
-    inLesson(
-      'dynamo/cart',
-      async (page) => {
-        const texts: string[] = []
-        if (showsAll) await showAllControls(page)
-        const onCard = async (main) => {
-          const allParts = main === 'task' ? [...LESSON_PARTS, '[data-command=heal]'] : LESSON_PARTS
-          expect(await outOfSight(page, showsAll ? allParts : FIRST_PARTS)).toEqual([])
-          expect(await seriousFindings(page)).toEqual([])
-          texts.push(await page.locator('.lesson-panel').innerText())
-        }
-        expect(await takeLesson(page, { hand: touch, onCard })).toMatchObject({ passed: true })
-        expect(texts.join()).toMatch(/partition n\d n\d c1/)
-        expect(texts.join()).not.toMatch(/\$[abc]|timeout=|expect converged/)
-        expect(await storedProgress(page, 'dynamo/cart')).toMatchObject({ steps: 4, of: 4, right: 0, learnt: 1 })
-      },
-      PHONE,
-    ),
-  )
+  for (const [showsAll, tags] of [
+    [false, []],
+    [true, ['deep']],
+  ])
+    it(`fits a phone on every card, and is taken by touch (all controls: ${showsAll})`, { timeout: TEST_MS, tags }, () =>
+      inLesson(
+        'dynamo/cart',
+        async (page) => {
+          const texts: string[] = []
+          if (showsAll) await showAllControls(page)
+          const onCard = async (main) => {
+            const allParts = main === 'task' ? [...LESSON_PARTS, '[data-command=heal]'] : LESSON_PARTS
+            expect(await outOfSight(page, showsAll ? allParts : FIRST_PARTS)).toEqual([])
+            expect(await seriousFindings(page)).toEqual([])
+            texts.push(await page.locator('.lesson-panel').innerText())
+          }
+          expect(await takeLesson(page, { hand: touch, onCard })).toMatchObject({ passed: true })
+          expect(texts.join()).toMatch(/partition n\d n\d c1/)
+          expect(texts.join()).not.toMatch(/\$[abc]|timeout=|expect converged/)
+          expect(await storedProgress(page, 'dynamo/cart')).toMatchObject({ steps: 4, of: 4, right: 0, learnt: 1 })
+        },
+        PHONE,
+      ),
+    )
 
-  it('gives a student who watches the same run as one who skips by keyboard', { timeout: TEST_MS }, async () => {
+  it('gives a student who watches the same run as one who skips by keyboard', { timeout: TEST_MS, tags: 'deep' }, async () => {
     const finish = async (page: Page, options = {}) => {
       expect(await takeLesson(page, options)).toMatchObject({ passed: true })
       const { hash, recording } = await copyAndReplay(page)
@@ -160,7 +164,7 @@ describeInChromium('a lesson in the page', (visit) => {
     )
   })
 
-  it('fits a frame of 800x450, and leaves the focus to the page around it', { timeout: TEST_MS }, async () => {
+  it('fits a frame of 800x450, and leaves the focus to the page around it', { timeout: TEST_MS, tags: 'deep' }, async () => {
     const frames = [
       `800 height=450 src="${url}#lesson=${ELECTION}"`,
       `800 height=450 src="${url}#mode=raft"`,

@@ -135,7 +135,7 @@ describeInChromium('the page', (visit) => {
     ),
   )
 
-  it("refuses a stranger's link that passes a limit or names a file, and says if a run differs", { timeout: TEST_MS }, () =>
+  it("refuses a stranger's link that passes a limit or names a file, and says if a run differs", { timeout: TEST_MS, tags: 'deep' }, () =>
     visit(
       url,
       async (page) => {

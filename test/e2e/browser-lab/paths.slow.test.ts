@@ -22,16 +22,17 @@ describeInChromium('the two paths', (visit) => {
   })
   const inLesson = (name, look) => visit(`${url}#lesson=${name}`, look, { ...CALM, viewport: LAPTOP })
 
-  it.each(LESSONS)('%s has no label that is cut, too small or overlapping', { timeout: TEST_MS }, (name) =>
-    inLesson(name, async (page) => {
-      const faults = []
-      const onCard = async (main) => {
-        if (main === 'next') faults.push(...(await cardFaults(page)))
-      }
-      expect(await takeLesson(page, { onCard })).toMatchObject({ passed: true })
-      expect(faults).toEqual([])
-    }),
-  )
+  for (const name of LESSONS)
+    it(`${name} has no label that is cut, too small or overlapping`, { timeout: TEST_MS, tags: name === LESSONS[0] ? [] : ['deep'] }, () =>
+      inLesson(name, async (page) => {
+        const faults = []
+        const onCard = async (main) => {
+          if (main === 'next') faults.push(...(await cardFaults(page)))
+        }
+        expect(await takeLesson(page, { onCard })).toMatchObject({ passed: true })
+        expect(faults).toEqual([])
+      }),
+    )
 
   it('is measured by a check that finds each kind of fault', { timeout: TEST_MS }, () =>
     inLesson(FIRST_PATH.lessons[0], async (page) => {
@@ -81,7 +82,7 @@ describeInChromium('the two paths', (visit) => {
     }),
   )
 
-  it('has the controls on its last card, and they fit the header', { timeout: TEST_MS }, () =>
+  it('has the controls on its last card, and they fit the header', { timeout: TEST_MS, tags: 'deep' }, () =>
     inLesson('dynamo/one-answer-is-not-enough', async (page) => {
       await takeLesson(page, { onCard: (main) => main === 'finish' })
       await page.locator('.time-bar').waitFor()

@@ -79,24 +79,25 @@ describeInChromium('the story', (visit) => {
     ),
   )
 
-  it.each([
-    [390, 664, 84],
-    [800, 450, 45],
-  ])('fits its longest caption at %ix%i, and lets the run go on when it is left', { timeout: TEST_MS }, (width, height, maxPx) =>
-    visit(
-      url,
-      async (page) => {
-        await opened(page)
-        await button(page, 'Watch a story').tap()
-        await page.setViewportSize({ width, height })
-        await showsCaption(page, 0)
-        await page.waitForFunction(() => splitbrain.state.moment.isHeld)
-        expect((await page.locator('.guide-bar').boundingBox()).height).toBeLessThanOrEqual(maxPx)
-        expect(await page.locator('.guide-bar p').evaluate((text) => text.scrollHeight - text.clientHeight)).toBe(0)
-        await button(page, 'Leave the story').tap()
-        await page.waitForFunction(() => !splitbrain.state.moment.isHeld)
-      },
-      { ...CALM, hasTouch: true },
-    ),
-  )
+  for (const [width, height, maxPx, tags] of [
+    [390, 664, 84, []],
+    [800, 450, 45, ['deep']],
+  ])
+    it(`fits its longest caption at ${width}x${height}, and lets the run go on when it is left`, { timeout: TEST_MS, tags }, () =>
+      visit(
+        url,
+        async (page) => {
+          await opened(page)
+          await button(page, 'Watch a story').tap()
+          await page.setViewportSize({ width, height })
+          await showsCaption(page, 0)
+          await page.waitForFunction(() => splitbrain.state.moment.isHeld)
+          expect((await page.locator('.guide-bar').boundingBox()).height).toBeLessThanOrEqual(maxPx)
+          expect(await page.locator('.guide-bar p').evaluate((text) => text.scrollHeight - text.clientHeight)).toBe(0)
+          await button(page, 'Leave the story').tap()
+          await page.waitForFunction(() => !splitbrain.state.moment.isHeld)
+        },
+        { ...CALM, hasTouch: true },
+      ),
+    )
 })
