@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import MarkdownIt from 'markdown-it'
 import { describe, expect, test } from 'vitest'
 import { readRecording } from '../../../src/lab/minimise/recording/recording.ts'
+import { skipIfStalled } from '../../stalls.ts'
 import { freshFolder, ROOT, runBuilt } from '../built-cli-runner.ts'
 
 const LONG = { timeout: 400_000 }
@@ -11,18 +12,20 @@ const LAB = '---\nmode: ./service.yaml\n---\n~~~lab\n> put city "<b>Oslo" timeou
 const COMMENTED = '# was hush-above\ncheck: # hush-key\n  - linearizable # hush-item\n  - nothing-lost\n\n# env: { OLD: hush-below }\n'
 const run = (dir, line) => runBuilt(line.split(' '), '', dir)
 
-async function failedRun(lab = LAB) {
+async function failedRun(context, lab = LAB) {
   const dir = freshFolder()
   cpSync(join(ROOT, 'test/fixtures/forgetful'), dir, { recursive: true })
   appendFileSync(join(dir, 'service.yaml'), COMMENTED)
   writeFileSync(join(dir, 'lab.md'), lab)
-  expect((await run(dir, 'run lab.md')).code).toBe(1)
+  const { code, out, err } = await run(dir, 'run lab.md --json -')
+  skipIfStalled(JSON.parse(out).suites[0], context)
+  expect(code, err).toBe(1)
   return { dir, folder: realpathSync(join(dir, '.splitbrain/latest')) }
 }
 
 describe.runIf(process.platform === 'linux')('a failure of a service', LONG, () => {
-  test('becomes a lab that runs from a copy of the project, and a masked bug report', async () => {
-    const { dir, folder } = await failedRun()
+  test('becomes a lab that runs from a copy of the project, and a masked bug report', async (context) => {
+    const { dir, folder } = await failedRun(context)
     const { code, out, err } = await run(dir, 'minimise')
     expect(code, out + err).toBe(0)
     expect(readdirSync(join(dir, '.splitbrain/runs'))).toHaveLength(1)
@@ -67,8 +70,8 @@ describe.runIf(process.platform === 'linux')('a failure of a service', LONG, () 
     for (const lab of ['.splitbrain/latest/minimal.md', 'kept.md']) expect((await run(copy, `run ${lab}`)).code, lab).toBe(1)
   })
 
-  test('is called a lost write if the final reads miss the write too', async () => {
-    const { dir, folder } = await failedRun(LAB.replace('n1\n', 'n1\n> get city timeout=30s\n*\n'))
+  test('is called a lost write if the final reads miss the write too', { tags: 'deep' }, async (context) => {
+    const { dir, folder } = await failedRun(context, LAB.replace('n1\n', 'n1\n> get city timeout=30s\n*\n'))
     expect((await run(dir, 'minimise')).code).toBe(0)
     const report = readFileSync(join(folder, 'bug-report.md'), 'utf8')
     expect([report.includes('nothing-lost: Lost write'), report.includes('Stale read')]).toEqual([true, false])
@@ -85,15 +88,15 @@ describe.runIf(process.platform === 'linux')('a failure of a service', LONG, () 
     expect([code, ...[lab, report, out].map((text) => text.includes('hush-jwt-1'))], out + err).toEqual([0, true, false, false])
   })
 
-  test('is replayed with the real text of a masked command', async () => {
-    const { folder } = await failedRun(LAB.replace('> restart', '> exec true --password hush-exec-1\n*\n> restart'))
+  test('is replayed with the real text of a masked command', async (context) => {
+    const { folder } = await failedRun(context, LAB.replace('> restart', '> exec true --password hush-exec-1\n*\n> restart'))
     const { steps } = await readRecording(folder)
     expect(readFileSync(join(folder, 'events.jsonl'), 'utf8')).not.toContain('hush-exec-1')
     expect(steps.flatMap(({ command }) => command.words)).toContain('true --password hush-exec-1')
   })
 
-  test('is an error with the log if no replay starts', async () => {
-    const { dir, folder } = await failedRun()
+  test('is an error with the log if no replay starts', async (context) => {
+    const { dir, folder } = await failedRun(context)
     writeFileSync(join(dir, 'broken'), '')
     const { code, err } = await run(dir, 'minimise')
     expect([code, err.includes('the licence has expired'), existsSync(join(folder, 'minimal.md'))], err).toEqual([3, true, false])

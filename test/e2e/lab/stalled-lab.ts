@@ -1,11 +1,12 @@
 /** Runs a lab through the built command, and stops the lab's process for a while in the middle of a request. */
+
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { execa } from 'execa'
-import { vi } from 'vitest'
 import type { SuiteResult } from '../../../src/report/result.ts'
 import { attempt } from '../../../src/util/attempt.ts'
+import { whenTrue } from '../../wait.ts'
 import { COMMAND, freshFolder } from '../built-cli-runner.ts'
 
 /** The stall begins with the first request that names this key. */
@@ -15,8 +16,11 @@ export const UNANSWERED_KEY = `${STALL_KEY}-unanswered`
 /** The OS ignores SIGTSTP in an orphaned process group, so a shell with job control gives the lab a group of its own. */
 const AS_JOB = 'set -m; "$@" & set +m; wait $!'
 
-/** A preload that signals the lab as its client sends the request, so that the request is in flight however slow the machine is. */
-const signalAtRequest = (signal: NodeJS.Signals): string => `
+/**
+ * A preload that signals the lab as its client sends the request, so that the request is in flight however slow the machine is. With `runMs`,
+ * the lab stops itself again after each continuation, so a test process that is late can only lengthen the stalls.
+ */
+const signalAtRequest = (signal: NodeJS.Signals, runMs: number | undefined): string => `
 let isDone = !require('node:worker_threads').isMainThread
 for (const [prototype, name] of [[require('node:dgram').Socket.prototype, 'send'], [require('node:net').Socket.prototype, 'write']]) {
   const send = prototype[name]
@@ -25,6 +29,7 @@ for (const [prototype, name] of [[require('node:dgram').Socket.prototype, 'send'
     if (isOther) return send.call(this, bytes, ...more)
     const result = Buffer.from(bytes).includes('${UNANSWERED_KEY}') || send.call(this, bytes, ...more)
     isDone = true
+    if (${runMs !== undefined}) process.on('SIGCONT', () => setTimeout(() => process.kill(process.pid, 'SIGSTOP'), ${runMs}).unref())
     require('node:fs').writeFileSync('pid', String(process.pid))
     process.kill(process.pid, '${signal}')
     return result
@@ -42,30 +47,27 @@ export interface StalledLab {
   readonly flags?: readonly string[]
 }
 
-async function starve(pid: number, runMs: number, stallMs: number): Promise<void> {
-  const send = (signal: NodeJS.Signals) => attempt(() => process.kill(pid, signal))
-  for (await sleep(runMs); send('SIGSTOP'); await sleep(runMs)) {
-    await sleep(stallMs)
-    send('SIGCONT')
-  }
+async function continueUntilExit(pid: number, periodMs: number): Promise<void> {
+  do await sleep(periodMs)
+  while (attempt(() => process.kill(pid, 'SIGCONT')))
 }
 
 export async function runStalled({ front, steps, stallMs, runMs, signal = 'SIGSTOP', flags = [] }: StalledLab) {
   const cwd = freshFolder()
   const lines = steps.map((step) => (step.startsWith('=') ? step.slice(1) : `> ${step}`))
   writeFileSync(join(cwd, 'lab.md'), ['---', ...front, '---', '# Stalled', '```lab', ...lines, '```', ''].join('\n'))
-  writeFileSync(join(cwd, 'signal.cjs'), signalAtRequest(signal))
+  writeFileSync(join(cwd, 'signal.cjs'), signalAtRequest(signal, runMs))
   const command = [process.execPath, '--require', join(cwd, 'signal.cjs'), COMMAND, 'run', 'lab.md', '--json', 'out.json', ...flags]
   const run = execa('bash', ['-c', AS_JOB, 'bash', ...command], { cwd, reject: false, detached: true, all: true })
   const pidFile = join(cwd, 'pid')
   const readPid = () => existsSync(pidFile) && Number(readFileSync(pidFile, 'utf8'))
-  await vi.waitUntil(() => readPid() || run.exitCode !== null, { timeout: 10 * 60_000 })
+  await whenTrue(() => readPid() || run.exitCode !== null)
   const pid = readPid()
   if (!pid) throw new Error(`the lab ended before its stall:\n${(await run).all}`)
   // This wait is the injected fault.
   await sleep(stallMs)
   process.kill(pid, 'SIGCONT')
-  if (runMs !== undefined) await starve(pid, runMs, stallMs)
+  if (runMs !== undefined) await continueUntilExit(pid, runMs + stallMs)
   const { exitCode, all: out } = await run
   const suite: SuiteResult = JSON.parse(readFileSync(join(cwd, 'out.json'), 'utf8')).suites[0]
   return { exitCode, out, suite }

@@ -1,7 +1,10 @@
 /** Stalls labs that run in real time. A failure that the stall caused has no verdict, and every other failure stands. */
 import { describe, expect, test } from 'vitest'
+import { SIGNIFICANT_STALL_MS, stalledMs } from '../../../../src/report/stalls.ts'
 import { exit } from '../../../../src/util/exit-code-table.ts'
 import { describeWith } from '../../../needs.ts'
+import { isStalled } from '../../../runner/stalls.mjs'
+import { skipIfStalled } from '../../../stalls.ts'
 import { runStalled, STALL_KEY, UNANSWERED_KEY } from '../stalled-lab.ts'
 
 const STALL_MS = 3_000
@@ -15,9 +18,16 @@ const STALL_NOW = [`get ${STALL_KEY} timeout=30s`, '=*']
 
 async function exitCodeOf(front: readonly string[], steps: readonly string[]) {
   const { exitCode, out, suite } = await runStalled({ front: [...front, 'checks: none'], steps: [...READY, ...steps], stallMs: STALL_MS })
-  const namesStall = [...suite.cases, ...suite.checks].some(({ why }) => why?.includes('no verdict, since'))
-  expect(namesStall, out).toBe(exitCode === exit.unknown)
-  return { exitCode, out }
+  // A stall can keep every message off the slow link, which gives a warning of its own.
+  expect(isStalled({ ...suite, warnings: [] }), out).toBe(exitCode === exit.unknown)
+  return { exitCode, out, suite }
+}
+
+/** A stall that this test did not inject may rightly excuse the failure. */
+function expectFailure({ exitCode, out, suite }, context) {
+  const otherStalls = suite.stalls.filter(({ ms }) => ms < 0.8 * STALL_MS)
+  if (stalledMs(otherStalls, 0, Infinity) >= SIGNIFICANT_STALL_MS) skipIfStalled(suite, context)
+  expect(exitCode, out).toBe(exit.failed)
 }
 
 describe.concurrent('no verdict', () => {
@@ -48,10 +58,7 @@ describe.concurrent('the failure stands', () => {
       'timeouts of an outage that is over': ['sleep all', TIMEOUT, '=*', 'recover', 'expect unserved-ops = 0'],
       'a latency beyond the stall': ['mark', 'link c0 | all delay=8s', `get ${STALL_KEY} timeout=60s`, 'expect latency(mean) < 1s'],
     }),
-  )('%s', async ([, steps]) => {
-    const { exitCode, out } = await exitCodeOf(RAFT, steps)
-    expect(exitCode, out).toBe(exit.failed)
-  })
+  )('%s', async ([, steps], context) => expectFailure(await exitCodeOf(RAFT, steps), context))
 
   test("a checker's violation", async () => {
     const stale = [
