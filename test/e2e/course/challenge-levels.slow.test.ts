@@ -46,24 +46,25 @@ test('a level that only repeats another under a new key is found', async () => {
   expect(await withChallenge(join(dir, 'door.md'), (student) => winsWith(student, solution))).toBe(true)
 })
 
-test.for(levels)('$name is won by its own solution, by no earlier one, and is repaired', { timeout: 180_000 }, (level) =>
-  withChallenge(level.name, async (student) => {
-    const { type, game, trace } = student
-    const { challenge, solution } = level
-    for (const line of solution) {
-      expect(roundOf(game())).toBe('attack')
-      await type(line)
-    }
-    expect([roundOf(game()), game().moves.length]).toEqual(['repair', challenge.best])
-    const first = trace()
-    await type(`set ${repairNameOf(challenge.repair.known)}`)
-    expect(roundOf(game())).toBe('done')
-    for (const earlier of levels.slice(0, levels.indexOf(level)))
-      expect(await winsWith(student, earlier.solution), earlier.name).toBe(false)
-    await type('reset', ...solution)
-    expect(trace()).toEqual(first)
-  }),
-)
+for (const [at, level] of levels.entries())
+  test(`${level.name} is won by its own solution, by no earlier one, and is repaired`, { tags: at < 3 ? [] : ['deep'] }, () =>
+    withChallenge(level.name, async (student) => {
+      const { type, game, trace } = student
+      const { challenge, solution } = level
+      for (const line of solution) {
+        expect(roundOf(game())).toBe('attack')
+        await type(line)
+      }
+      expect([roundOf(game()), game().moves.length]).toEqual(['repair', challenge.best])
+      const first = trace()
+      await type(`set ${repairNameOf(challenge.repair.known)}`)
+      expect(roundOf(game())).toBe('done')
+      for (const earlier of levels.slice(0, levels.indexOf(level)))
+        expect(await winsWith(student, earlier.solution), earlier.name).toBe(false)
+      await type('reset', ...solution)
+      expect(trace()).toEqual(first)
+    }),
+  )
 
 const OTHER_CURES = {
   'challenges/one-move': ['nodes=4'],

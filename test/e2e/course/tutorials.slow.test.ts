@@ -60,9 +60,9 @@ function patternOf(shown: readonly string[]): RegExp {
   return new RegExp(`^${literal.replace(/^…\n/gm, '(?:.*\n)*').replaceAll('…', '.*')}$`)
 }
 
-test.each(['first-lab', 'reading-a-violation', 'first-protocol'])(
-  '%s prints what the page shows',
-  async (name) => {
+// The last page has three searches.
+for (const [name, tags] of Object.entries({ 'first-lab': [], 'reading-a-violation': [], 'first-protocol': ['deep'] }))
+  test(`${name} prints what the page shows`, { tags }, async () => {
     const steps = stepsOf(readFileSync(`docs/getting-started/${name}.md`, 'utf8'))
     expect(steps).not.toEqual([])
     const folder = freshFolder()
@@ -75,6 +75,4 @@ test.each(['first-lab', 'reading-a-violation', 'first-protocol'])(
       const { out, err } = await runBuilt(step.args, step.input.map((line) => `${line}\n`).join(''), folder)
       expect(`${withoutVariation(answers(out))}\n`, `splitbrain ${step.args.join(' ')}\n${out}${err}`).toMatch(patternOf(step.shown))
     }
-  },
-  300_000,
-)
+  })

@@ -27,27 +27,28 @@ const broken = (rule: string) => ({ code: 1, verdict: 'invalid', why: expect.str
 const LOAD = ['load start clients=3 rate=100/s timeout=300ms', 'expect acked >= 60 within 20s']
 
 describe.each([
-  ['simulated', '--simulated'],
-  ['on real processes', ''],
-])('%s', LONG, (_, host) => {
-  test.each(['restart n1', 'kill n1', 'powercut n1'])('a rule sees the events from before "%s"', async (fault) => {
-    const commands = ['put a 1', fault, 'recover', 'put a 2']
-    const mode = './rule-after-restart.ts'
-    expect(await runLab(host, { mode, bug: 'numbers-begin-again' }, commands)).toMatchObject(broken('no number is given twice'))
-    expect(await runLab(host, { mode }, commands)).toMatchObject(VALID)
-  })
+  ['simulated', '--simulated', {}],
+  ['on real processes', '', { tags: 'deep' }],
+])('%s', LONG, (_, host, further) => {
+  for (const fault of ['restart n1', 'kill n1', 'powercut n1'])
+    test(`a rule sees the events from before "${fault}"`, fault === 'powercut n1' ? {} : further, async () => {
+      const commands = ['put a 1', fault, 'recover', 'put a 2']
+      const mode = './rule-after-restart.ts'
+      expect(await runLab(host, { mode, bug: 'numbers-begin-again' }, commands)).toMatchObject(broken('no number is given twice'))
+      expect(await runLab(host, { mode }, commands)).toMatchObject(VALID)
+    })
 
-  test('a rule sees the events from before a wipe', async () => {
+  test('a rule sees the events from before a wipe', further, async () => {
     const commands = ['put a 1', 'put a 2', 'restart n1', 'put a 3', 'wipe n1', 'recover', 'put a 4', 'put a 5', 'put a 6']
     expect(await runLab(host, { mode: './rule-after-restart.ts' }, commands)).toMatchObject(broken('no number is given twice'))
   })
 
-  test.each(['kill', 'powercut'])('a rule sees exactly the unsynced steps that survive a %s', async (fault) => {
+  test.each(['kill', 'powercut'])('a rule sees exactly the unsynced steps that survive a %s', further, async (fault) => {
     const crash = ['disk n1 slow=400ms', 'wait 600ms', `${fault} n1`, 'expect invariants', 'recover', 'wait 300ms']
     expect(await runLab(host, {}, [...LOAD, ...crash, ...crash])).toMatchObject(VALID)
   })
 
-  test('a rule is judged past 1,000 events', async () => {
+  test('a rule is judged past 1,000 events', further, async () => {
     const commands = [...LOAD, 'expect acked >= 200 within 20s']
     expect(await runLab(host, { lines: 10, bug: 'repeats-late' }, commands)).toMatchObject(broken('no number is given twice'))
     expect(await runLab(host, { lines: 10 }, commands)).toMatchObject(VALID)
@@ -60,7 +61,7 @@ describe.each([
     expect(await runLab(host, { bug }, [...LOAD, 'check invariants'])).toMatchObject(broken(rule))
   })
 
-  test.each([{ restless: true }, { filler: 1_500_000 }])('a check takes its snapshot with %o', async (settings) => {
+  test.each([{ restless: true }, { filler: 1_500_000 }])('a check takes its snapshot with %o', further, async (settings) => {
     expect(await runLab(host, settings, ['put a 1', 'get a'])).toMatchObject(VALID)
     expect((await runLab(host, { ...settings, bug: 'client-invents' }, ['put a 1', 'get a'])).code).toBe(1)
   })
@@ -81,7 +82,7 @@ describe('simulated only', LONG, () => {
     },
   )
 
-  test('rounds of chaos accuse no right rule on states, events and clients', async () => {
+  test('rounds of chaos accuse no right rule on states, events and clients', { tags: 'deep' }, async () => {
     expect(await run('chaos --mode ./tickets.js --simulated --seed 1 --rounds 2')).toMatchObject(VALID)
   })
 

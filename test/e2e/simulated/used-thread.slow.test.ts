@@ -2,6 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import { repetitions } from '../../depth.ts'
 import { freshFolder, runBuilt } from '../built-cli-runner.ts'
 import { compareWithFreshThreads, SIMULATED_MODES } from './used-thread.ts'
 
@@ -14,10 +15,11 @@ function written(folder, name, text) {
   return join(folder, name)
 }
 
-test('every mode runs in a used thread as in a fresh one', { timeout: 300_000 }, async () => {
+test('a mode runs in a used thread as in a fresh one', { timeout: 300_000 }, async () => {
   const folder = freshFolder()
-  const files = SIMULATED_MODES.map((mode) => written(folder, `${mode}.md`, labText(mode, COMMANDS)))
-  expect(await compareWithFreshThreads([files[0], ...files.toReversed()])).toEqual(SIMULATED_MODES.toReversed())
+  const modes = SIMULATED_MODES.slice(0, repetitions(3, SIMULATED_MODES.length))
+  const files = modes.map((mode) => written(folder, `${mode}.md`, labText(mode, COMMANDS)))
+  expect(await compareWithFreshThreads([files[0], ...files.toReversed()])).toEqual(modes.toReversed())
 })
 
 /** A protocol that answers each request with the value of `answer`. */

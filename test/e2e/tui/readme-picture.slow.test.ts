@@ -28,7 +28,7 @@ test('the picture is a small animation, whose still shows the partition, the sta
   expectPicture('docs/pictures/stale-read.svg')
 })
 
-test('the script records such a picture', { timeout: 180_000 }, async () => {
+test('the script records such a picture', { timeout: 180_000, tags: 'deep' }, async () => {
   needs('node-pty')
   const out = join(freshFolder(), 'picture.svg')
   await execaNode('test/readme-picture.mjs', [out])

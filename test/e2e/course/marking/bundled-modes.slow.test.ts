@@ -21,10 +21,11 @@ async function mark(files, key, ...flags) {
   return { code, points: rows.map((row) => row.split('\t')[2]), hasLoaded: existsSync(join(dir, 'loaded')) }
 }
 
-it.each(lessonNames().filter((name) => name.startsWith('challenges/')))('blanks and marks %s', async (name) => {
-  expect(await runBuilt(['mark', '--blank', name])).toMatchObject({ code: 0, out: makeHandout(textOf(name)) })
-  expect(await mark({ 'class/ada.md': textOf(name) }, name, '--lesson', name)).toMatchObject({ code: 0, points: ['1', '1'] })
-})
+for (const name of lessonNames().filter((name) => name.startsWith('challenges/')))
+  it(`blanks and marks ${name}`, { tags: name === 'challenges/stale-price' ? [] : ['deep'] }, async () => {
+    expect(await runBuilt(['mark', '--blank', name])).toMatchObject({ code: 0, out: makeHandout(textOf(name)) })
+    expect(await mark({ 'class/ada.md': textOf(name) }, name, '--lesson', name)).toMatchObject({ code: 0, points: ['1', '1'] })
+  })
 
 it.each([[['--simulated']], [['--jobs', '2']]])('marks an exercise in a bundled mode with %j', async (flags) => {
   const files = {
