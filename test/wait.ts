@@ -20,3 +20,8 @@ export async function until<T>(what: string, probe: () => T | undefined | false 
   }
   throw new Error(`never came: ${what}`)
 }
+
+/** Like `until`, for a probe whose every falsy result means "not yet". */
+export function whenTrue<T>(probe: () => T | Promise<T>, interval = POLLING.interval): Promise<T> {
+  return vi.waitUntil(probe, { ...POLLING, interval })
+}

@@ -1,10 +1,12 @@
 /** Tests how the command ends on a termination signal, on a full disk, and when its working directory has been deleted. */
+
 import { once } from 'node:events'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
-import { expect, test, vi } from 'vitest'
+import { expect, test } from 'vitest'
 import { start } from '../start.ts'
+import { eventually } from '../wait.ts'
 import { COMMAND, freshFolder } from './built-cli-runner.ts'
 
 const LONG = '---\ntitle: Long\nmode: raft\nnodes: 3\n---\n# Long\n```lab\n> put city Oslo\n> wait 10m\n```\n'
@@ -19,7 +21,7 @@ async function running() {
   })
   const closed = once(child, 'close')
   const history = join(dir, '.splitbrain', 'latest', 'history.jsonl')
-  await vi.waitFor(() => expect(readFileSync(history, 'utf8')).toContain('"ok"'), { timeout: 30_000, interval: 50 })
+  await eventually(() => expect(readFileSync(history, 'utf8')).toContain('"ok"'), 50)
   return { dir, child, closed }
 }
 

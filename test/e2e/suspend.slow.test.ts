@@ -1,10 +1,12 @@
 /** Tests ctrl-z and `fg` on every full-screen view, in a real shell with job control. */
+
 import { mkdtempSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { IPty } from '@lydell/node-pty'
-import { afterEach, expect, it, vi } from 'vitest'
+import { afterEach, expect, it } from 'vitest'
 import { Cells } from '../tui/emulated-terminal.ts'
+import { eventually } from '../wait.ts'
 import { COMMAND } from './built-cli-runner.ts'
 import { spawnOnTerminal } from './pseudo-terminal.ts'
 
@@ -21,8 +23,7 @@ function openShell(folder: string) {
   shells.push(shell)
   const cells = new Cells(size)
   shell.onData((data) => cells.emulator.write(data))
-  const sees = (what: RegExp): Promise<void> =>
-    vi.waitFor(() => expect(cells.rows().join('\n')).toMatch(what), { timeout: 30_000, interval: 25 })
+  const sees = (what: RegExp): Promise<void> => eventually(() => expect(cells.rows().join('\n')).toMatch(what), 25)
   return { cells, sees, type: (text: string) => shell.write(text) }
 }
 
@@ -42,7 +43,7 @@ it("ctrl-z restores the shell's screen, and fg redraws the UI", async () => {
     await sees(picture)
     expect(cells.emulator.buffer.active.type).toBe('alternate')
     type('\x1a')
-    await vi.waitFor(() => expect(cells.emulator.buffer.active.type).toBe('normal'), { timeout: 10_000 })
+    await eventually(() => expect(cells.emulator.buffer.active.type).toBe('normal'))
     await prompt()
     type('echo "the shell"" answers"\r')
     await sees(/^the shell answers$/m)
@@ -50,6 +51,6 @@ it("ctrl-z restores the shell's screen, and fg redraws the UI", async () => {
     await sees(picture)
     expect(cells.emulator.buffer.active.type).toBe('alternate')
     type(leave)
-    await vi.waitFor(() => expect(cells.emulator.buffer.active.type).toBe('normal'), { timeout: 10_000 })
+    await eventually(() => expect(cells.emulator.buffer.active.type).toBe('normal'))
   }
 })

@@ -1,7 +1,9 @@
 /** End-to-end tests of the built lab with real nodes on a real terminal (LANGUAGE §5). */
+
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterEach, describe, expect, it, vi } from 'vitest'
+import { afterEach, describe, expect, it } from 'vitest'
+import { eventually } from '../wait.ts'
 import { freshFolder } from './built-cli-runner.ts'
 import { openSession, processesOf, type Session } from './pseudo-terminal.ts'
 
@@ -75,14 +77,11 @@ describe('the built lab on a real terminal', () => {
       [80, 24],
     ] as const) {
       resize(columns, rows)
-      await vi.waitFor(
-        () => {
-          expect(screen().filter((row) => /^ [●◐✗] (?:healthy|degraded|unhealthy)/.test(row))).toHaveLength(1)
-          expect(screen().every((row) => row.length <= columns)).toBe(true)
-          expect(cells.cursor().row).toBe(rows - 3)
-        },
-        { timeout: 10_000, interval: 25 },
-      )
+      await eventually(() => {
+        expect(screen().filter((row) => /^ [●◐✗] (?:healthy|degraded|unhealthy)/.test(row))).toHaveLength(1)
+        expect(screen().every((row) => row.length <= columns)).toBe(true)
+        expect(cells.cursor().row).toBe(rows - 3)
+      }, 25)
     }
     expect(cells.emulator.buffer.active.type).toBe('alternate')
 
@@ -99,7 +98,7 @@ describe('the built lab on a real terminal', () => {
     expect(cells.emulator.modes.bracketedPasteMode).toBe(false)
     expect(bytes()).not.toMatch(/\x1b\[[23]J/)
     expect(bytes().lastIndexOf('\x1b[?25h')).toBeGreaterThan(bytes().lastIndexOf('\x1b[?25l'))
-    await vi.waitFor(() => expect(processesOf(folder)).toEqual([]), { timeout: 10_000 })
+    await eventually(() => expect(processesOf(folder)).toEqual([]), 50)
   })
 
   it('keeps the command history of the previous run', async () => {

@@ -1,11 +1,12 @@
 import { renameSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, onTestFinished, test, vi } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import { main } from '../../../src/cli/main.ts'
 import { buildProgram } from '../../../src/cli/program.ts'
 import { papers } from '../../course/marking/submission-fixtures.ts'
 import { needs } from '../../needs.ts'
 import { Cells } from '../../tui/emulated-terminal.ts'
+import { eventually } from '../../wait.ts'
 import { COMMAND, freshFolder } from '../built-cli-runner.ts'
 import { spawnOnTerminal } from '../pseudo-terminal.ts'
 
@@ -47,7 +48,7 @@ test.for(SETUPS)('the tab key completes in $shell, for $as', async ({ shell, ali
   const cells = new Cells({ columns: 200, rows: 24 })
   child.onData((data) => cells.emulator.write(data))
   cells.emulator.onData((data) => child.write(data))
-  const sees = (text) => vi.waitFor(() => expect(cells.all().join('\n')).toContain(text), { timeout: 20_000 })
+  const sees = (text) => eventually(() => expect(cells.all().join('\n')).toContain(text))
   child.write(`${SHELLS[shell].setup}; echo is''ready\n`)
   await sees('isready')
   if (alias !== null) {

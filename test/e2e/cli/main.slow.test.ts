@@ -13,6 +13,7 @@ import { testContext } from '../../cli/fake-context.ts'
 import { failedBlock, run, suite } from '../../report/result-fixtures.ts'
 import { parseXml } from '../../report/xml-validator.ts'
 import { FakeLab, ok } from '../../tui/fake-lab.ts'
+import { eventually } from '../../wait.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'splitbrain-cli-'))
 afterAll(() => rmSync(folder, { recursive: true, force: true }))
@@ -318,7 +319,7 @@ describe('run', () => {
       new Promise((resolve) => signal.addEventListener('abort', () => resolve(result)))
     const test = testContext({ runLabs })
     const ended = main(['run', 'labs'], test.context)
-    await vi.waitFor(() => {
+    await eventually(() => {
       test.interrupt()
       expect(test.stderr).toBe('stopping; press ctrl-c again to quit immediately\n')
     })
@@ -330,7 +331,7 @@ describe('run', () => {
     const runLabs = vi.fn<CliModules['runLabs']>(() => new Promise(() => {}))
     const test = testContext({ runLabs })
     void main(['run', 'labs'], test.context)
-    await vi.waitFor(() => expect(runLabs).toHaveBeenCalled(), { timeout: 30_000 })
+    await eventually(() => expect(runLabs).toHaveBeenCalled())
     test.interrupt()
     expect(test.exits).toEqual([])
     test.interrupt()
@@ -352,7 +353,7 @@ describe('ctrl-c', () => {
     const never = (): Promise<number> => new Promise(() => {})
     const test = testContext({ simulate: never, bench: never })
     const ended = main(argv, test.context)
-    await vi.waitFor(() => {
+    await eventually(() => {
       test.interrupt()
       expect(test.stderr).not.toBe('')
     })

@@ -1,13 +1,13 @@
 import { appendFileSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { expect, onTestFinished, test, vi } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import { fence, papers } from '../../course/marking/submission-fixtures.ts'
 import { start } from '../../start.ts'
+import { eventually } from '../../wait.ts'
 import { COMMAND, runBuilt } from '../built-cli-runner.ts'
 import { leftAfter, mark } from '../process-finder.ts'
 import { openSession } from '../pseudo-terminal.ts'
 
-const WITHIN = { timeout: 30_000, interval: 20 }
 const DEEP = { tags: 'deep' }
 
 const lab = (mode, ...lines) => `---\nmode: ${mode}\nnodes: 1\n---\n# A lab\n${fence('lab', ...lines)}`
@@ -42,13 +42,13 @@ function watch(line, cwd, env = process.env) {
       renameSync(join(cwd, 'draft'), join(cwd, name))
     },
     async ends(status) {
-      await vi.waitFor(() => expect(statuses().length, output).toBeGreaterThan(runs), WITHIN)
+      await eventually(() => expect(statuses().length, output).toBeGreaterThan(runs), 20)
       expect(statuses()[runs++], output).toContain(status)
     },
   }
 }
 
-const nodeStarts = (marked) => vi.waitFor(() => expect([...marked.living().values()].join()).toContain('node-raft'), WITHIN)
+const nodeStarts = (marked) => eventually(() => expect([...marked.living().values()].join()).toContain('node-raft'), 20)
 const expectNoProcess = async (marked) => expect(await leftAfter(() => [...marked.living().values()], 20_000)).toEqual([])
 
 test('sim follows an import that is missing, broken, wrong and then right', async () => {

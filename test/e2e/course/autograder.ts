@@ -1,8 +1,10 @@
 /** Writes an autograder, unpacks it into Gradescope's folder layout, and runs it under that platform's default limits. */
+
 import { mkdirSync, mkdtempSync, readFileSync, rmdirSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { execa } from 'execa'
-import { afterAll, expect, vi } from 'vitest'
+import { afterAll, expect } from 'vitest'
+import { eventually } from '../../wait.ts'
 
 const GRADESCOPE_TIME_LIMIT_MS = 600_000
 /** Half a core and 768 MB, as the settings of version 1 of control groups. */
@@ -12,7 +14,7 @@ const groups: string[] = []
 
 /** Call it once in a test file that grades. */
 export function removeControlGroupsAfterAll(): void {
-  afterAll(() => vi.waitFor(() => expect(groups.filter((group) => !tryToRemove(group))).toEqual([]), { timeout: 30_000 }))
+  afterAll(() => eventually(() => expect(groups.filter((group) => !tryToRemove(group))).toEqual([])))
 }
 
 function tryToRemove(group: string): boolean {

@@ -1,10 +1,11 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 /** Plays a lesson on a small real cluster, and tests how the lab reacts to what a student does between the blocks. */
-import { expect, test, vi } from 'vitest'
+import { expect, test } from 'vitest'
 import { play } from '../../course/lessons/player-harness.ts'
 import { freshFolder, must } from '../../lab/real-lab.ts'
 import { block, labText } from '../../lab/suites/run-labs-fixture.ts'
+import { eventually } from '../../wait.ts'
 
 const QUESTION = '```predict\nIs it there?\n- [x] yes\n- [ ] no\nbecause: a majority has it.\n```\n'
 
@@ -69,7 +70,7 @@ test("student commands during a block are tracked separately from the block's an
   try {
     const ended = enter()
     const waits = () => player.state.blocks.get(2)?.steps[1]?.status === 'running'
-    await vi.waitFor(() => expect(waits()).toBe(true), { timeout: 20_000, interval: 20 })
+    await eventually(() => expect(waits()).toBe(true), 20)
     await must(lab, 'link n1 | n3 delay=10ms', 'clock n1 +60s', 'let a = n2', 'kill n3')
     expect((await ended).phase).toEqual({ kind: 'ready', at: 4 })
     expect((await enter()).phase).toEqual({
@@ -93,7 +94,7 @@ test('a student’s reset during a block is not part of the lesson; changes they
   )
   try {
     const ended = enter()
-    await vi.waitFor(() => expect(player.state.blocks.get(2)?.steps[0]?.status).toBe('running'), { timeout: 20_000, interval: 20 })
+    await eventually(() => expect(player.state.blocks.get(2)?.steps[0]?.status).toBe('running'), 20)
     await must(lab, 'reset mode=dynamo')
     player.handleInput({ type: 'stop' })
     expect((await ended).phase).toMatchObject({ kind: 'failed', at: 2 })
@@ -166,15 +167,15 @@ test('a stopped block starts no more commands, leaves none running, fails, and c
   const stopped = { status: 'failed', why: expect.stringMatching(/^you stopped this step before it finished/) }
   try {
     const ended = enter()
-    await vi.waitFor(() => expect(waits()).toBe(true), { timeout: 20_000, interval: 20 })
+    await eventually(() => expect(waits()).toBe(true), 20)
     player.handleInput({ type: 'stop' })
     expect((await ended).phase).toEqual({ kind: 'failed', at: 2, explained: false })
     expect(player.state.blocks.get(2)?.result).toMatchObject(stopped)
     expect(lab.session.stopRepeating()).toBe(0)
-    await vi.waitFor(() => expect(lab.session.pending.size).toBe(0))
+    await eventually(() => expect(lab.session.pending.size).toBe(0))
     expect(events.filter(({ type }) => type === 'answer').map(({ command }) => command)).toContain('wait 300s')
     const again = say({ type: 'retry' })
-    await vi.waitFor(() => expect(waits()).toBe(true), { timeout: 20_000, interval: 20 })
+    await eventually(() => expect(waits()).toBe(true), 20)
     player.handleInput({ type: 'stop' })
     expect((await again).phase).toMatchObject({ kind: 'failed', at: 2 })
     expect((await enter()).phase).toEqual({ kind: 'ready', at: 4 })
@@ -192,7 +193,7 @@ test('a command on a missing node is answered as in a run; delayed lab commands 
   )
   try {
     const one = enter()
-    await vi.waitFor(() => expect(player.state.blocks.get(2)?.steps[3]?.status).toBe('passed'), 20_000)
+    await eventually(() => expect(player.state.blocks.get(2)?.steps[3]?.status).toBe('passed'))
     await must(lab, 'clock n1 +60s')
     expect((await one).phase).toEqual({ kind: 'ready', at: 4 })
     expect((await enter()).phase).toMatchObject({ kind: 'changed', changes: { words: [expect.stringContaining('clock')] } })
@@ -220,7 +221,7 @@ test('a block stopped during its reset finishes the reset, so the next block has
   )
   try {
     const ended = enter()
-    await vi.waitFor(() => expect(lab.resetting).toBe(true), { timeout: 20_000, interval: 1 })
+    await eventually(() => expect(lab.resetting).toBe(true), 1)
     player.handleInput({ type: 'stop' })
     expect((await ended).phase).toMatchObject({ kind: 'failed', at: 2 })
     await enter()
@@ -242,7 +243,7 @@ test('a late answer from before a retry is ignored, and the running block waits 
     expect((await say({ type: 'retry' })).phase).toMatchObject({ kind: 'failed', at: 4 })
     const again = now()?.commands[0]?.ms
     expect(again).not.toBe(first)
-    await vi.waitFor(() => expect(now()?.commands).toHaveLength(2), { timeout: 20_000, interval: 50 })
+    await eventually(() => expect(now()?.commands).toHaveLength(2), 50)
     expect(now()?.commands.map(({ command }) => command)).toEqual(['wait 3s', 'get city'])
     expect(now()?.commands[1]?.ms).toBe(again)
   } finally {
@@ -352,7 +353,7 @@ test('a task completes with any equivalent command or is left to the lesson; the
     expect(player.state.notice?.lines.join()).toContain('`kill leader` did not run')
     expect(player.interceptLine('kill leader')).toBe(false)
     expect(player.interceptLine(`kill ${chosen}`)).toBe(true)
-    await vi.waitFor(() => expect(player.state.phase.kind).toBe('turn'), { timeout: 20_000, interval: 20 })
+    await eventually(() => expect(player.state.phase.kind).toBe('turn'), 20)
     expect(lab.run.last).toEqual([chosen])
     expect(player.interceptLine('status')).toBe(false)
     expect(player.state).toMatchObject({ phase: { shown: false }, notice: null })
@@ -387,7 +388,7 @@ test('a failed step reports what the student did for its task', async () => {
   const { lab, player, enter } = await play(labText(block('One', ['> # you: Kill n1.', '> kill n1', '> expect failed = 1']), 'nodes: 3'))
   try {
     player.advance()
-    await vi.waitFor(() => expect(player.state.phase.kind).toBe('turn'), { timeout: 20_000, interval: 20 })
+    await eventually(() => expect(player.state.phase.kind).toBe('turn'), 20)
     await must(lab, 'kill n2')
     expect(await enter()).toMatchObject({ phase: { kind: 'failed' }, meddled: ['killed n2'] })
   } finally {
@@ -411,7 +412,7 @@ test('a task can be stopped like any other step', async () => {
   const { lab, player } = await play(labText(block('One', ['> get a', '> # you: Kill n1.', '> kill n1']), 'nodes: 1'))
   try {
     player.advance()
-    await vi.waitFor(() => expect(player.state.phase.kind).toBe('turn'), { timeout: 20_000, interval: 20 })
+    await eventually(() => expect(player.state.phase.kind).toBe('turn'), 20)
     player.handleInput({ type: 'stop' })
     await player.settled()
     expect(player.state.phase).toMatchObject({ kind: 'failed', at: 2 })

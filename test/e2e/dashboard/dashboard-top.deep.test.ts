@@ -5,13 +5,12 @@ import { mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { afterEach, describe, expect, it, vi } from 'vitest'
+import { afterEach, describe, expect, it } from 'vitest'
 import { describeWith } from '../../needs.ts'
 import { run, type Started, start } from '../../start.ts'
+import { eventually } from '../../wait.ts'
 import { COMMAND } from '../built-cli-runner.ts'
 import { openSession, processesOf, type Session } from '../pseudo-terminal.ts'
-
-const SEEN_WITHIN = { timeout: 30_000, interval: 50 }
 
 const labs: Started[] = []
 const sessions: Session[] = []
@@ -83,7 +82,7 @@ describe('splitbrain top on a terminal', () => {
     await session.sees(/no faults so far/)
     lab.child.kill('SIGKILL')
     await session.sees(new RegExp(`lab ${lab.child.pid} is gone; waiting for a new lab`))
-    await vi.waitFor(() => expect(sockets(folder)).toEqual([]), SEEN_WITHIN)
+    await eventually(() => expect(sockets(folder)).toEqual([]), 50)
     openLab(folder, '--mode', 'dynamo', '--nodes', '3')
     await session.sees(/dynamo · 3 nodes/)
     session.type('q')
@@ -96,14 +95,14 @@ describe('splitbrain top on a terminal', () => {
     second?.stdin?.end()
     if (second !== undefined) await once(second, 'exit')
     expect(sockets(folder)).toEqual([])
-    await vi.waitFor(() => expect(processesOf(folder)).toEqual([]), SEEN_WITHIN)
+    await eventually(() => expect(processesOf(folder)).toEqual([]), 50)
   }, 120_000)
 
   it('resumes at once after ctrl-z when no shell could resume it', async () => {
     const session = open(freshFolder(), '--wait')
     await session.sees(/waiting for a lab/)
     session.type('\x1a')
-    await vi.waitFor(() => expect(session.bytes().split('\x1b[?1049h')).toHaveLength(3), SEEN_WITHIN)
+    await eventually(() => expect(session.bytes().split('\x1b[?1049h')).toHaveLength(3), 50)
     await session.sees(/waiting for a lab/)
     session.type('q')
     await session.sees(/left 0/)
@@ -135,11 +134,11 @@ describeWith('tmux', 'splitbrain top in tmux', () => {
     try {
       tmux('-f', '/dev/null', 'new-session', '-d', '-x', '80', '-y', '24', `'${process.execPath}' '${COMMAND}' top --wait; sleep 100`)
       const screen = (): string => tmux('capture-pane', '-p')
-      await vi.waitFor(() => expect(screen()).toMatch(/● healthy/), SEEN_WITHIN)
+      await eventually(() => expect(screen()).toMatch(/● healthy/), 50)
       expect(screen()).toMatch(/┌─+ ops\/s/)
       expect(screen()).not.toMatch(/lqq|Error on/)
       tmux('send-keys', 'q')
-      await vi.waitFor(() => expect(screen()).toMatch(/splitbrain top: lab \d+ .* still running/), SEEN_WITHIN)
+      await eventually(() => expect(screen()).toMatch(/splitbrain top: lab \d+ .* still running/), 50)
     } finally {
       tmux('kill-server')
     }
@@ -164,8 +163,8 @@ describe('a lab', () => {
       ] as const) {
         const folder = freshFolder()
         const child = startIn(folder, ...args)
-        await vi.waitFor(() => expect(sockets(folder)).toHaveLength(1), SEEN_WITHIN)
-        if (args[0] === COMMAND) await vi.waitFor(() => expect(top(folder).out).toMatch(/● healthy/), SEEN_WITHIN)
+        await eventually(() => expect(sockets(folder)).toHaveLength(1), 50)
+        if (args[0] === COMMAND) await eventually(() => expect(top(folder).out).toMatch(/● healthy/), 50)
         child.kill(signal)
         expect(await once(child, 'exit')).toEqual(ending)
         expect(sockets(folder)).toEqual([])
@@ -179,7 +178,7 @@ describe('splitbrain top in a pipe', () => {
   it('prints one frame as plain text without colours', async () => {
     const folder = freshFolder()
     const lab = openLab(folder, '--nodes', '3', '--seed', '9')
-    await vi.waitFor(() => expect(top(folder).out).toMatch(/● healthy/), SEEN_WITHIN)
+    await eventually(() => expect(top(folder).out).toMatch(/● healthy/), 50)
     const { status, out } = top(folder, '--lab', String(lab.child.pid), '--ascii')
     expect(status).toBe(0)
     expect(out).toMatch(/^splitbrain top {2}raft \| 3 nodes, f = 1 \| seed 9/)

@@ -4,7 +4,7 @@ import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer, type Server, type Socket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
+import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { attachToLab } from '../../../src/dashboard/connection/lab-connection.ts'
 import { type LabTarget, parseLabTarget } from '../../../src/dashboard/connection/lab-discovery.ts'
 import { LabWatcher } from '../../../src/dashboard/connection/lab-reconnector.ts'
@@ -12,8 +12,7 @@ import { snapshotText } from '../../../src/dashboard/text-snapshot.ts'
 import { AttachServer } from '../../../src/lab/attach/attach-server.ts'
 import { LineSplitter } from '../../../src/util/io/line-splitter.ts'
 import { scene } from '../../dashboard/scene-fixtures.ts'
-
-const SEEN_WITHIN = { timeout: 10_000, interval: 10 }
+import { eventually } from '../../wait.ts'
 
 let folder = ''
 const closers: (() => void)[] = []
@@ -61,24 +60,21 @@ describe('the lab watcher', () => {
     const fresh = await lab('new')
     const follower = following()
     expect(await follower.connect()).toBeNull()
-    await vi.waitFor(() => expect(follower.view.snapshot?.folder).toBe('new'), SEEN_WITHIN)
+    await eventually(() => expect(follower.view.snapshot?.folder).toBe('new'), 10)
     fresh.close()
-    await vi.waitFor(() => expect(follower.view).toMatchObject({ phase: 'attached', snapshot: { folder: 'old' } }), SEEN_WITHIN)
+    await eventually(() => expect(follower.view).toMatchObject({ phase: 'attached', snapshot: { folder: 'old' } }), 10)
   })
 
   it('keeps the last snapshot of a lab that ended, reports the end, and attaches to the next lab', async () => {
     const first = await lab('first')
     const follower = following()
     await follower.connect()
-    await vi.waitFor(() => expect(follower.view.snapshot).not.toBeNull(), SEEN_WITHIN)
+    await eventually(() => expect(follower.view.snapshot).not.toBeNull(), 10)
     first.close()
-    await vi.waitFor(() => expect(follower.view.phase).toBe('waiting'), SEEN_WITHIN)
+    await eventually(() => expect(follower.view.phase).toBe('waiting'), 10)
     expect(follower.view).toMatchObject({ note: `lab ${process.pid} has ended; waiting for a new lab`, snapshot: { folder: 'first' } })
     await lab('second')
-    await vi.waitFor(
-      () => expect(follower.view).toMatchObject({ phase: 'attached', note: null, snapshot: { folder: 'second' } }),
-      SEEN_WITHIN,
-    )
+    await eventually(() => expect(follower.view).toMatchObject({ phase: 'attached', note: null, snapshot: { folder: 'second' } }), 10)
   })
 
   it('distinguishes a killed lab from one that ended normally', async () => {
@@ -89,7 +85,7 @@ describe('the lab watcher', () => {
     })
     const follower = following(target(path))
     expect(await follower.connect()).toBeNull()
-    await vi.waitFor(() => expect(follower.view.note).toBe('lab 4242 is gone; waiting for a new lab'), SEEN_WITHIN)
+    await eventually(() => expect(follower.view.note).toBe('lab 4242 is gone; waiting for a new lab'), 10)
   })
 
   it('stays attached to the requested lab, not a newer one', async () => {
@@ -97,7 +93,7 @@ describe('the lab watcher', () => {
     await lab('second')
     const follower = following(target(first.command.replace(/^.*--lab /, '')))
     expect(await follower.connect()).toBeNull()
-    await vi.waitFor(() => expect(follower.view.snapshot?.folder).toBe('first'), SEEN_WITHIN)
+    await eventually(() => expect(follower.view.snapshot?.folder).toBe('first'), 10)
   })
 
   it('explains in one line why no lab was found', async () => {
@@ -125,7 +121,7 @@ describe('the lab watcher', () => {
     await fake(join(folder, `${process.pid}-901.sock`), () => {})
     const follower = following()
     expect(await follower.connect()).toBeNull()
-    await vi.waitFor(() => expect(follower.view.snapshot?.folder).toBe('awake'), SEEN_WITHIN)
+    await eventually(() => expect(follower.view.snapshot?.folder).toBe('awake'), 10)
   })
 })
 

@@ -1,8 +1,10 @@
 /** Runs labs on the simulated computer through the built command. */
+
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, test, vi } from 'vitest'
+import { expect, test } from 'vitest'
 import { start } from '../../start.ts'
+import { eventually } from '../../wait.ts'
 import { COMMAND, freshFolder, ROOT, runBuilt } from '../built-cli-runner.ts'
 
 const lab = (frontMatter, commands) => `---\n${frontMatter}\n---\n# A lab\n\`\`\`lab\n${commands}\n\`\`\`\n`
@@ -140,7 +142,7 @@ test('ctrl-C ends a busy run', async () => {
   child.stdout.on('data', (chunk) => {
     out += chunk
   })
-  await vi.waitFor(() => expect(out).toContain('wait 50m'), { timeout: 30_000 })
+  await eventually(() => expect(out).toContain('wait 50m'))
   child.kill('SIGINT')
   expect((await child).exitCode).toBe(130)
 })

@@ -3,10 +3,11 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { IPty } from '@lydell/node-pty'
 import { build } from 'esbuild'
-import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest'
+import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
 import { embedScripts } from '../../../src/build/embedded-scripts.mjs'
 import { mendInk } from '../../../src/build/ink-patches.mjs'
 import { Cells } from '../../tui/emulated-terminal.ts'
+import { eventually } from '../../wait.ts'
 import { spawnOnTerminal } from '../pseudo-terminal.ts'
 
 const size = { columns: 80, rows: 24 }
@@ -64,8 +65,7 @@ function start(...args: readonly string[]) {
     bytes += data
     cells.emulator.write(data)
   })
-  const sees = (text: string | RegExp): Promise<void> =>
-    vi.waitFor(() => expect(cells.all().join('\n')).toMatch(text), { timeout: 15_000, interval: 20 })
+  const sees = (text: string | RegExp): Promise<void> => eventually(() => expect(cells.all().join('\n')).toMatch(text), 20)
   const settings = (when: 'before' | 'after'): string => readFileSync(join(state, when), 'utf8')
   return { child, cells, sees, settings, state, bytes: () => bytes }
 }
@@ -131,16 +131,13 @@ describe('the prompt on a real terminal', () => {
     await sees('❯ typed before')
     cells.emulator.resize(50, 12)
     child.resize(50, 12)
-    await vi.waitFor(
-      () => {
-        expect(cells.rows().filter((row) => row === '❯ typed before')).toHaveLength(1)
-        expect(cells.rows().filter((row) => row.startsWith(' ● healthy'))).toHaveLength(1)
-        expect(cells.rows()).toHaveLength(12)
-        expect(cells.rows().every((row) => row.length <= 50)).toBe(true)
-        expect(cells.cursor()).toEqual({ row: 9, column: 14 })
-      },
-      { timeout: 10_000, interval: 20 },
-    )
+    await eventually(() => {
+      expect(cells.rows().filter((row) => row === '❯ typed before')).toHaveLength(1)
+      expect(cells.rows().filter((row) => row.startsWith(' ● healthy'))).toHaveLength(1)
+      expect(cells.rows()).toHaveLength(12)
+      expect(cells.rows().every((row) => row.length <= 50)).toBe(true)
+      expect(cells.cursor()).toEqual({ row: 9, column: 14 })
+    }, 20)
     const pid = Number(readFileSync(join(state, 'pid'), 'utf8'))
     process.kill(pid, 'SIGTERM')
     await sees('left 143')

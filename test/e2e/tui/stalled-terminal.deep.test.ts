@@ -2,7 +2,8 @@
 
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterEach, describe, expect, it, vi } from 'vitest'
+import { afterEach, describe, expect, it } from 'vitest'
+import { eventually } from '../../wait.ts'
 import { freshFolder } from '../built-cli-runner.ts'
 import { openSession, processesOf, type Session } from '../pseudo-terminal.ts'
 
@@ -29,7 +30,7 @@ function written(folder: string): number {
 async function works(session: Session, folder: string, first: number, last: number): Promise<void> {
   for (let i = first; i <= last; i++) {
     session.type(`${REDRAW}put city${i} Oslo\r`)
-    await vi.waitFor(() => expect(written(folder)).toBeGreaterThanOrEqual(i), { timeout: 10_000, interval: 10 })
+    await eventually(() => expect(written(folder)).toBeGreaterThanOrEqual(i), 10)
   }
 }
 
@@ -51,7 +52,7 @@ describe('a terminal that stops reading', () => {
     session.stall()
     await works(session, folder, COMMANDS + 1, 2 * COMMANDS)
     session.type('\x04')
-    await vi.waitFor(() => expect(processesOf(folder)).toEqual([]), { timeout: 10_000 })
+    await eventually(() => expect(processesOf(folder)).toEqual([]), 50)
     session.goOn()
     await session.sees(/left 0/)
     expect(session.cells.emulator.buffer.active.type).toBe('normal')
@@ -65,7 +66,7 @@ describe('a terminal that stops reading', () => {
     session.type('\x13')
     for (let i = 1; i <= 5; i++) {
       session.type(`put city${i} Oslo\r`)
-      await vi.waitFor(() => expect(written(folder)).toBeGreaterThanOrEqual(i), { timeout: 10_000, interval: 10 })
+      await eventually(() => expect(written(folder)).toBeGreaterThanOrEqual(i), 10)
     }
     expect(session.text()).not.toMatch(/^ok$/m)
     session.type('\x11quit\r')

@@ -3,9 +3,10 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { expect, test, vi } from 'vitest'
+import { expect, test } from 'vitest'
 import { openLabFor } from '../../../src/lab/open-lab.ts'
 import { freshFolder, must, say } from '../../lab/real-lab.ts'
+import { eventually } from '../../wait.ts'
 
 const mode = fileURLToPath(new URL('../../user-protocol/view/files.protocol.ts', import.meta.url))
 
@@ -26,9 +27,9 @@ test('subjects, guarantees, the summary and the view follow a cluster through fa
     // The file `<b>` reaches only n1, which dies at once. Its disk must still show the file.
     await must(lab, 'cut primary(log,0) | n2 n3', 'store <b> timeout=10s', 'kill primary(log, 0)')
     expect(await lab.check('durable')).toMatchObject({ verdict: 'valid', notes: [expect.stringContaining('liveness was not checked')] })
-    await vi.waitFor(() => expect(lab.run.sceneTracker.scene.drawn).toContain('n1 down log,<b>'), 20_000)
+    await eventually(() => expect(lab.run.sceneTracker.scene.drawn).toContain('n1 down log,<b>'))
     await must(lab, 'restart n1', 'heal')
-    await vi.waitFor(() => expect(lab.run.health.observed).toMatchObject({ state: 'degraded', why: 'a file lacks a replica' }), 20_000)
+    await eventually(() => expect(lab.run.health.observed).toMatchObject({ state: 'degraded', why: 'a file lacks a replica' }))
     expect(await lab.check('durable')).toMatchObject({ verdict: 'invalid', why: expect.stringContaining('lacks a replica; unchanged') })
 
     await must(lab, 'store <b> timeout=10s', 'expect copies("<b>") = 3 within 10s', 'expect durable')

@@ -1,9 +1,11 @@
 /** Tests how much output the full screen writes, using only measures independent of machine speed. `bench screen` measures the rest. */
+
 import { setTimeout as pause } from 'node:timers/promises'
-import { expect, it, onTestFinished, vi } from 'vitest'
+import { expect, it, onTestFinished } from 'vitest'
 import { type FrameCounts, FrameReader } from '../../../src/bench/terminal/frame-reader.ts'
 import { freshFolder } from '../../e2e/built-cli-runner.ts'
 import { openSession, processesOf, type Session } from '../../e2e/pseudo-terminal.ts'
+import { eventually } from '../../wait.ts'
 
 const SIZE = { columns: 120, rows: 40 }
 const QUIET_MS = 10_000
@@ -66,5 +68,5 @@ it('frames redraw only changed rows and never clear the screen, idle or under lo
   expect(quiet.bytesPerFrame).toBeLessThan(QUIET_FRAME)
   expect(loaded.frames).toBeGreaterThan(20)
   expect(loaded.bytesPerFrame).toBeLessThan(LOADED_FRAME)
-  await vi.waitFor(() => expect(processesOf(folder)).toEqual([]), { timeout: 10_000 })
+  await eventually(() => expect(processesOf(folder)).toEqual([]), 50)
 })

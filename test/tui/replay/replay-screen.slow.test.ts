@@ -1,9 +1,10 @@
 /** Tests how a recorded run is shown on the replay screen, using a terminal emulator. */
+
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import fc from 'fast-check'
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
+import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import widestRow from '../../../src/tui/render/cached-widest-line.ts'
 import { parseEventLine } from '../../../src/tui/replay/event-parser.ts'
 import { replayFrameText } from '../../../src/tui/replay/frame-text.ts'
@@ -11,6 +12,7 @@ import { replayHelpView } from '../../../src/tui/replay/help-view.ts'
 import { ReplayScreen } from '../../../src/tui/replay/replay-screen.ts'
 import { openRecording, type Recording } from '../../../src/tui/replay/seekable-recording.ts'
 import { views } from '../../../src/tui/views/registry.ts'
+import { eventually } from '../../wait.ts'
 import { ScreenTerminal } from '../emulated-terminal.ts'
 
 const FIXTURE = join(import.meta.dirname, 'stale-read.jsonl')
@@ -153,8 +155,7 @@ describe('the screen', () => {
     }
     const screen = new ReplayScreen(terminal, { recording, atNs, style, views, notice, failed, now: () => performance.now() + clock.ms })
     const ended = screen.run()
-    const sees = (text: string | RegExp): Promise<void> =>
-      vi.waitFor(() => expect(terminal.cells.rows().join('\n')).toMatch(text), { timeout: 10_000, interval: 10 })
+    const sees = (text: string | RegExp): Promise<void> => eventually(() => expect(terminal.cells.rows().join('\n')).toMatch(text), 10)
     return { terminal, screen, ended, sees, clock }
   }
 
@@ -210,7 +211,7 @@ describe('the screen', () => {
     const { terminal, screen, ended, sees } = open(1.9e9)
     await sees('1.900s')
     terminal.resize({ columns: 60, rows: 12 })
-    await vi.waitFor(() => {
+    await eventually(() => {
       const rows = terminal.cells.rows()
       expect(rows).toHaveLength(12)
       expect(rows[10]).toMatch(/^ ‖ paused {3}1\.900s/)

@@ -9,6 +9,7 @@ import type { Area, Guide } from '../../../src/tui/screen/types.ts'
 import { OpeningLab } from '../../../src/tui/session/starting-lab-proxy.ts'
 import type { Key } from '../../../src/tui/terminal/key-parser.ts'
 import { views } from '../../../src/tui/views/registry.ts'
+import { eventually } from '../../wait.ts'
 import { ScreenTerminal } from '../emulated-terminal.ts'
 import { FakeLab, healthyScene, ok } from '../fake-lab.ts'
 
@@ -41,7 +42,7 @@ function start(size: Area = { columns: 100, rows: 26 }, guide: Guide | null = nu
   const ended = screen.run()
   const rows = (): readonly string[] => terminal.cells.rows()
   /** Waits until the visible screen matches `what`. Tests wait on this instead of on raw output or fixed delays. */
-  const sees = (what: RegExp): Promise<void> => vi.waitFor(() => expect(rows().join('\n')).toMatch(what), { timeout: 5000, interval: 10 })
+  const sees = (what: RegExp): Promise<void> => eventually(() => expect(rows().join('\n')).toMatch(what), 10)
   return { lab, terminal, screen, ended, failed, remembered, rows, sees }
 }
 
@@ -110,7 +111,7 @@ describe('a long answer at 80 by 24', () => {
     terminal.type('log\r')
     terminal.type('check\r')
     terminal.type('get ci')
-    await vi.waitFor(() => expect(lab.asked).toEqual(['log', 'check']))
+    await eventually(() => expect(lab.asked).toEqual(['log', 'check']))
     lab.answer('log', ok({ value }))
     await sees(/node state[\s\S]*line 59\./)
     lab.answer('check', ok({ value }))
@@ -161,7 +162,7 @@ describe('the lab on a screen of 100 by 26', () => {
     terminal.type('\r')
     await sees(/line 59\./)
     terminal.type('\x1b[5~')
-    await vi.waitFor(() => expect(rows().join('\n')).not.toContain('line 59.'))
+    await eventually(() => expect(rows().join('\n')).not.toContain('line 59.'))
     const read = rows().filter((row) => row.includes('line '))
     lab.say({ time: 2e9, type: 'note', text: 'something happened' })
     terminal.type('x')
@@ -201,21 +202,21 @@ describe('the lab on a screen of 100 by 26', () => {
     const { lab, terminal, sees } = start()
     await sees(/❯ put city Oslo\n/)
     terminal.type('\x1b[C\r')
-    await vi.waitFor(() => expect(lab.asked).toEqual(['put city Oslo']))
+    await eventually(() => expect(lab.asked).toEqual(['put city Oslo']))
     await sees(/❯ kill leader\n/)
   })
 
   it('suggests the correction of a refused line, until the next line', async () => {
     const { lab, terminal, sees } = start()
     terminal.type('stop n2\r')
-    await vi.waitFor(() => expect(lab.asked).toEqual(['stop n2']))
+    await eventually(() => expect(lab.asked).toEqual(['stop n2']))
     lab.waiting.pop()?.reject(new UsageError('unknown command', undefined, 'kill n2'))
     await sees(/❯ kill n2\n/)
     terminal.type('\x1b[C\r')
-    await vi.waitFor(() => expect(lab.asked).toEqual(['stop n2', 'kill n2']))
+    await eventually(() => expect(lab.asked).toEqual(['stop n2', 'kill n2']))
     await sees(/❯ put city Oslo\n/)
     terminal.type('help kil\r')
-    await vi.waitFor(() => expect(lab.asked).toContain('help kil'))
+    await eventually(() => expect(lab.asked).toContain('help kil'))
     lab.answer('help kil', { status: 'refused', correction: 'help kill', ms: 0 })
     await sees(/❯ help kill\n/)
   })
@@ -223,23 +224,23 @@ describe('the lab on a screen of 100 by 26', () => {
   it('lines of one burst run one after the other; the next waits for the answer', async () => {
     const { lab, terminal } = start()
     terminal.type('put a 1\rput b 2\r')
-    await vi.waitFor(() => expect(lab.asked).toEqual(['put a 1']))
+    await eventually(() => expect(lab.asked).toEqual(['put a 1']))
     lab.answer('put a 1', ok())
-    await vi.waitFor(() => expect(lab.asked).toEqual(['put a 1', 'put b 2']))
+    await eventually(() => expect(lab.asked).toEqual(['put a 1', 'put b 2']))
   })
 
   it("a paste's unterminated last line waits for the earlier pasted lines when Enter is pressed", async () => {
     const { lab, terminal, sees } = start()
     terminal.type('\x1b[200~put a 1\rget a\x1b[201~')
-    await vi.waitFor(() => expect(lab.asked).toEqual(['put a 1']))
+    await eventually(() => expect(lab.asked).toEqual(['put a 1']))
     terminal.type('\r')
     terminal.type('get b\r')
     await sees(/❯ get a {2}…\n❯ get b {2}…/)
     expect(lab.asked, 'a line of its own joins the queue').toEqual(['put a 1'])
     lab.answer('put a 1', ok())
-    await vi.waitFor(() => expect(lab.asked).toEqual(['put a 1', 'get a']))
+    await eventually(() => expect(lab.asked).toEqual(['put a 1', 'get a']))
     lab.answer('get a', ok())
-    await vi.waitFor(() => expect(lab.asked).toEqual(['put a 1', 'get a', 'get b']))
+    await eventually(() => expect(lab.asked).toEqual(['put a 1', 'get a', 'get b']))
   })
 
   it('lines typed before the lab opens run in order, and quit does not wait for them', async () => {
@@ -250,9 +251,9 @@ describe('the lab on a screen of 100 by 26', () => {
     const { lab, terminal } = start(undefined, null, Object.assign(new FakeLab(), { opened }))
     for (const line of ['put a 1', 'get a']) terminal.type(`${line}\r`)
     opens()
-    await vi.waitFor(() => expect(lab.asked).toEqual(['put a 1']))
+    await eventually(() => expect(lab.asked).toEqual(['put a 1']))
     lab.answer('put a 1', ok())
-    await vi.waitFor(() => expect(lab.asked).toEqual(['put a 1', 'get a']))
+    await eventually(() => expect(lab.asked).toEqual(['put a 1', 'get a']))
     const slow = start(undefined, null, Object.assign(new FakeLab(), { opened: new Promise(() => {}) }))
     for (const line of ['put a 1', 'quit']) slow.terminal.type(`${line}\r`)
     expect(await slow.ended).toBe(0)
@@ -311,7 +312,7 @@ describe('the lab on a screen of 100 by 26', () => {
     terminal.type('\x1b')
     await sees(/▸ ★ n4/)
     terminal.type('k')
-    await vi.waitFor(() => expect(lab.asked).toEqual(['kill n4']), { timeout: 5000 })
+    await eventually(() => expect(lab.asked).toEqual(['kill n4']))
     lab.answer('kill n4', ok({ text: 'killed n4; undo: restart n4' }))
     await sees(/❯ kill n4 {2}→ ok killed n4; undo: restart n4/)
   })
@@ -407,7 +408,7 @@ describe('the lab on a screen of 100 by 26', () => {
     Object.defineProperty(lab, 'scene', { get: reads })
     lab.say({ time: 1e9, type: 'tempo' })
     // Wait until the scene has been read for the event, and again for the redraw on the next one-second tick.
-    await vi.waitFor(() => expect(reads.mock.calls.length).toBeGreaterThan(2), { timeout: 5000 })
+    await eventually(() => expect(reads.mock.calls.length).toBeGreaterThan(2))
     expect(terminal.written).toBe(before)
   })
 })
@@ -425,15 +426,12 @@ describe('after a resize', () => {
       { columns: 80, rows: 24 },
     ]) {
       terminal.resize(size)
-      await vi.waitFor(
-        () => {
-          expect(rows().filter((row) => /^ ● healthy/.test(row))).toHaveLength(1)
-          expect(rows().filter((row) => /^❯ put k3 v {2}→ ok/.test(row))).toHaveLength(1)
-          expect(terminal.cells.cursor()).toEqual({ row: size.rows - (size.rows >= 12 ? 3 : 2), column: 2 })
-          expect(rows().every((row) => row.length <= size.columns)).toBe(true)
-        },
-        { timeout: 5000, interval: 10 },
-      )
+      await eventually(() => {
+        expect(rows().filter((row) => /^ ● healthy/.test(row))).toHaveLength(1)
+        expect(rows().filter((row) => /^❯ put k3 v {2}→ ok/.test(row))).toHaveLength(1)
+        expect(terminal.cells.cursor()).toEqual({ row: size.rows - (size.rows >= 12 ? 3 : 2), column: 2 })
+        expect(rows().every((row) => row.length <= size.columns)).toBe(true)
+      }, 10)
     }
   })
 })
@@ -469,7 +467,7 @@ describe('a guide', () => {
     terminal.type('get x\r')
     terminal.type('r\r')
     terminal.type('restart n1\r')
-    await vi.waitFor(() => expect(lab.asked).toEqual(['get x', 'restart n1']))
+    await eventually(() => expect(lab.asked).toEqual(['get x', 'restart n1']))
     expect(heard).toEqual(['enter', 'r'])
   })
 })
@@ -494,7 +492,7 @@ describe('ctrl-c, ctrl-d, ctrl-z', () => {
     }
     const { lab, terminal, ended, sees } = start(undefined, guide)
     terminal.type('put a 1\r')
-    await vi.waitFor(() => expect(lab.asked).toEqual(['put a 1']))
+    await eventually(() => expect(lab.asked).toEqual(['put a 1']))
     terminal.type('half')
     terminal.type('\x03')
     expect(running).toBe(true)
@@ -532,7 +530,7 @@ describe('ctrl-c, ctrl-d, ctrl-z', () => {
     const { lab, terminal, sees } = start()
     terminal.type('put a 1\r')
     terminal.type('put b 1\rput c 1\r')
-    await vi.waitFor(() => expect(lab.asked).toEqual(['put a 1', 'put b 1']))
+    await eventually(() => expect(lab.asked).toEqual(['put a 1', 'put b 1']))
     terminal.type('\x03')
     await sees(/❯ put a 1 {2}…\n❯ put b 1 {2}→ unknown \(stopped\).*\n❯ put c 1 {2}→ refused: stopped before it began/)
     lab.answer('put a 1', ok())
@@ -558,7 +556,7 @@ describe('ctrl-c, ctrl-d, ctrl-z', () => {
     terminal.write('\x1b[H[1]+  Stopped\r\n$ fg\r\n')
     terminal.suspended?.()
     expect(terminal.started).toBe(true)
-    await vi.waitFor(() => expect(rows()[0]).toMatch(/^ ● healthy/), { timeout: 5000 })
+    await eventually(() => expect(rows()[0]).toMatch(/^ ● healthy/))
     expect(rows().join('\n')).not.toContain('Stopped')
     await sees(/❯ half/)
   })

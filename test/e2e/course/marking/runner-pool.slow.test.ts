@@ -5,6 +5,7 @@ import { RunnerPool } from '../../../../src/course/marking/runs/runner-pool.ts'
 import { readLabs } from '../../../../src/lab/suites/lab-loader.ts'
 import { fence, keyText, papers } from '../../../course/marking/submission-fixtures.ts'
 import { freshFolder } from '../../../lab/real-lab.ts'
+import { whenTrue } from '../../../wait.ts'
 import { leftAfter, type Mark, mark } from '../../process-finder.ts'
 
 const calm = new AbortController().signal
@@ -45,7 +46,7 @@ test('the death of a runner process is reported, and the next lab gets a new pro
   const processes = new RunnerPool()
   const ran = processes.runOnce(orderOf('> put a 1', '> expect leader = none within 60s'), calm)
   const lost = expect(ran).rejects.toThrow('the marking process exited')
-  const [pid] = await vi.waitUntil(() => [...living()].find(([, line]) => line.includes('/marking.')))
+  const [pid] = await whenTrue(() => [...living()].find(([, line]) => line.includes('/marking.')), 50)
   process.kill(pid, 'SIGKILL')
   await lost
   expect(statuses(await processes.runOnce(orderOf('> put a 1'), calm))).toEqual(['passed'])

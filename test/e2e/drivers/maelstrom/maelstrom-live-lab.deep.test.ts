@@ -2,10 +2,11 @@
 
 import { readFileSync } from 'node:fs'
 import { join, relative, resolve } from 'node:path'
-import { expect, onTestFinished, test, vi } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import type { Lab } from '../../../../src/lab/lab.ts'
 import { openLabFor } from '../../../../src/lab/open-lab.ts'
 import { freshFolder, must, say } from '../../../lab/real-lab.ts'
+import { eventually } from '../../../wait.ts'
 
 const EXAMPLE = 'examples/maelstrom/broadcast.mjs'
 const fixture = (workload: string): string => `test/fixtures/maelstrom-nodes/${workload}.mjs`
@@ -25,7 +26,7 @@ test('broadcast nodes with retries survive loss, duplication, a hold and a pause
   expect(await say(lab, 'read via=n2')).toBe('[7]')
   if (process.platform === 'linux') expect(await say(lab, 'nodes')).toMatch(/^n2 .* [1-9]\d* MB$/m)
   expect(await say(lab, 'stderr n2')).toContain('learned 7 from n1')
-  await vi.waitFor(() => expect(lab.run.sceneTracker.scene.drawn).toContain('n2  learned 7 from n1'), 20_000)
+  await eventually(() => expect(lab.run.sceneTracker.scene.drawn).toContain('n2  learned 7 from n1'))
 
   await must(lab, 'link all | all loss=30% dup=30%', 'load start rate=100/s', 'expect acked >= 40 within 10s')
   expect(await lab.check('workload')).toMatchObject({ verdict: 'unknown', why: expect.stringContaining('load stop') })
@@ -49,7 +50,7 @@ test('a check that is cut short while the nodes still have time to agree gives n
   await must(lab, 'partition n0 | n1', 'broadcast 7 via=n0', 'heal')
   const checked = lab.check('workload')
   // The broadcast and two rounds of final reads make five answers, so the first round was judged and found the value missing.
-  await vi.waitFor(() => expect(lab.run.history.settle().count('ok')).toBeGreaterThanOrEqual(5), 20_000)
+  await eventually(() => expect(lab.run.history.settle().count('ok')).toBeGreaterThanOrEqual(5))
   await lab.close()
   expect(await checked).toMatchObject({ verdict: 'unknown', why: expect.stringContaining('the run ended') })
 })

@@ -2,10 +2,11 @@
 
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, it, vi } from 'vitest'
+import { expect, it } from 'vitest'
 import { describeWith } from '../../../needs.ts'
 import { unpacked } from '../../../report/packed-data.ts'
 import { start } from '../../../start.ts'
+import { eventually } from '../../../wait.ts'
 import { COMMAND, freshFolder, runBuilt } from '../../built-cli-runner.ts'
 import { leftAfter, mark } from '../../process-finder.ts'
 
@@ -124,9 +125,9 @@ no answer
       const { env, living } = mark()
       const dir = folderWith({ 'lab.md': labOf(`mode: etcd\nnodes: 1\napp: { start: ${command}, within: 10m }`, '> status') })
       const lab = start(process.execPath, [COMMAND, 'run', 'lab.md'], { cwd: dir, env })
-      await vi.waitFor(() => expect(existsSync(join(dir, 'started'))).toBe(true), { timeout: 60_000 })
+      await eventually(() => expect(existsSync(join(dir, 'started'))).toBe(true))
       lab.kill('SIGINT')
-      await vi.waitFor(() => expect(lab.exitCode).toBe(130), { timeout: 60_000 })
+      await eventually(() => expect(lab.exitCode).toBe(130))
       expect(await leftAfter(() => [...living().values()], 5_000)).toEqual([])
     },
   )
@@ -141,7 +142,7 @@ no answer
         out += chunk
       })
       lab.stdin.write('sleep a1\n')
-      await vi.waitFor(() => expect(out).toContain('wake a1'), { timeout: 60_000 })
+      await eventually(() => expect(out).toContain('wake a1'))
       expect([...living().values()]).toContain('sleep 600')
       lab.kill('SIGKILL')
       expect(await leftAfter(() => [...living().values()], 10_000)).toEqual([])

@@ -1,10 +1,12 @@
 /** Runs an application that needs PostgreSQL and Redis together, through the built command. */
+
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, it, vi } from 'vitest'
+import { expect, it } from 'vitest'
 import { processStat } from '../../../../src/util/io/procfs.ts'
 import { describeWith } from '../../../needs.ts'
 import { start } from '../../../start.ts'
+import { eventually } from '../../../wait.ts'
 import { COMMAND, freshFolder, runBuilt } from '../../built-cli-runner.ts'
 
 const DEEP = { tags: 'deep' }
@@ -81,10 +83,10 @@ describeWith('postgres', 'an application with PostgreSQL', () =>
     it.each(['SIGINT', 'SIGKILL'] as const)('leaves no server after %s', DEEP, async (signal) => {
       const dir = folderWith('redis', BY_KEY, [`> ${NOTE_PID.postgres}`, '> exec touch noted', '> wait 10m'])
       const lab = start(process.execPath, [COMMAND, ...ARGS], { cwd: dir })
-      await vi.waitFor(() => expect(existsSync(join(dir, 'noted'))).toBe(true), { timeout: 60_000 })
+      await eventually(() => expect(existsSync(join(dir, 'noted'))).toBe(true))
       expect(runsIn(dir)).toBe(true)
       lab.kill(signal)
-      await vi.waitFor(() => expect(runsIn(dir)).toBe(false), { timeout: 20_000 })
+      await eventually(() => expect(runsIn(dir)).toBe(false))
     })
 
     it('is refused before anything starts if it needs a Sentinel that the run lacks', async () => {

@@ -1,12 +1,13 @@
 /** Runs multi-key transactions on a real PostgreSQL cluster: the isolation levels, the limits, and lost connections. */
 
-import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import type { Lab } from '../../../../src/lab/lab.ts'
 import { INITIAL_VERSION, MAX_TRANSACTION_KEYS } from '../../../../src/models/transactions.ts'
 import { checkEvents } from '../../../checkers/transactions/simulated-session.ts'
 import { openPostgres } from '../../../drivers/servers/postgres/real-postgres.ts'
 import { must, say } from '../../../lab/real-lab.ts'
 import { describeWith } from '../../../needs.ts'
+import { eventually } from '../../../wait.ts'
 
 const LEVELS = ['read-committed', 'snapshot', 'serializable'] as const
 
@@ -19,7 +20,7 @@ describeWith('postgres', 'multi-key transactions on a real PostgreSQL cluster', 
 
   const ask = (line: string): Promise<string> => say(lab, `${line} timeout=20s`)
   const run = (...lines: readonly string[]): Promise<void> => must(lab, ...lines.map((line) => `${line} timeout=20s`))
-  const awaitTxns = (pattern: RegExp): Promise<void> => vi.waitFor(async () => expect(await say(lab, 'txns')).toMatch(pattern), 20_000)
+  const awaitTxns = (pattern: RegExp): Promise<void> => eventually(async () => expect(await say(lab, 'txns')).toMatch(pattern), 50)
 
   // A check judges the whole history, so the loads run before all other tests, and the strongest level first.
   it.each([
@@ -157,7 +158,7 @@ describeWith('postgres', 'multi-key transactions on a real PostgreSQL cluster', 
     await must(lab, 'hold n1 -> c1')
     expect(await say(lab, 'commit as=c1 timeout=500ms')).toMatch(/^unknown timeout/)
     await must(lab, 'release')
-    await vi.waitFor(async () => expect(await ask('get unanswered as=c1')).toBe('1'), 20_000)
+    await eventually(async () => expect(await ask('get unanswered as=c1')).toBe('1'), 50)
   })
 
   it('dooms a transaction when the primary changes, although the old primary still runs', async () => {

@@ -1,7 +1,7 @@
 /** Provokes each row of PostgreSQL's error table on a real server, and compares the outcome with what the database holds afterwards. */
 
 import { readFileSync } from 'node:fs'
-import { afterAll, beforeAll, expect, it, vi } from 'vitest'
+import { afterAll, beforeAll, expect, it } from 'vitest'
 import type { Connection } from '../../../../src/drivers/servers/postgres/connection.ts'
 import { readKey, writeKey } from '../../../../src/drivers/servers/postgres/key-value.ts'
 import { type TransactionOptions, transact } from '../../../../src/drivers/servers/postgres/transaction.ts'
@@ -10,6 +10,7 @@ import type { Lab } from '../../../../src/lab/lab.ts'
 import { connectTo, openPostgres } from '../../../drivers/servers/postgres/real-postgres.ts'
 import { must, say } from '../../../lab/real-lab.ts'
 import { describeWith } from '../../../needs.ts'
+import { eventually, whenTrue } from '../../../wait.ts'
 
 const USUAL: TransactionOptions = { isolation: 'read-committed', timeoutMs: 20_000 }
 
@@ -35,11 +36,11 @@ describeWith('postgres', 'transactions on a real PostgreSQL server', () => {
 
   /** Returns the pid of the test's backend that waits for `event`, once there is one. */
   function backendWaitingFor(observer: Connection, event: string): Promise<string> {
-    return vi.waitFor(async () => {
+    return eventually(async () => {
       const [row] = await observer.query("SELECT pid FROM pg_stat_activity WHERE application_name = 'test' AND wait_event = $1", [event])
       expect(row).toBeDefined()
       return String(row?.pid)
-    }, 20_000)
+    }, 50)
   }
 
   it('gives the key-value operations the meaning that they have in our own store', async () => {
@@ -83,7 +84,7 @@ describeWith('postgres', 'transactions on a real PostgreSQL server', () => {
     const cross = (connection: Connection, own: string, other: string): Promise<Outcome> =>
       putAnd(connection, own, async () => {
         hasLocked++
-        await vi.waitUntil(() => hasLocked === 2, 20_000)
+        await whenTrue(() => hasLocked === 2)
         await put(connection, other)
       })
     const outcomes = await Promise.all([cross(first, 'left', 'right'), cross(second, 'right', 'left')])
@@ -140,7 +141,7 @@ describeWith('postgres', 'transactions on a real PostgreSQL server', () => {
       const outcome = putAnd(await primary(), how)
       await observer.query(`SELECT ${how}($1)`, [await backendWaitingFor(observer, 'SyncRep')])
       expect(await outcome).toMatchObject({ outcome: 'info', code })
-      await vi.waitFor(async () => expect(await stored(how)).toBe('written'), 20_000)
+      await eventually(async () => expect(await stored(how)).toBe('written'), 50)
     }
     // After a timeout the lab's client leaves the server waiting, so the commit stays invisible until a standby has it.
     expect(await say(lab, 'put waiting written timeout=1s')).toMatch(/^unknown timeout/)
@@ -149,6 +150,6 @@ describeWith('postgres', 'transactions on a real PostgreSQL server', () => {
     ])
     expect(await stored('waiting')).toBeNull()
     await must(lab, 'heal')
-    await vi.waitFor(async () => expect(await stored('waiting')).toBe('written'), 20_000)
+    await eventually(async () => expect(await stored('waiting')).toBe('written'), 50)
   })
 })

@@ -5,12 +5,12 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Redis } from 'ioredis'
 import pg from 'pg'
-import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest'
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { openLab } from '../../../../src/api.ts'
 import type { LabHandle, OpenLabOptions } from '../../../../src/api-types.ts'
 import { describeWith } from '../../../needs.ts'
+import { whenTrue } from '../../../wait.ts'
 
-const PATIENTLY = { timeout: 20_000, interval: 10 }
 let lab: LabHandle
 
 function useLab(options: OpenLabOptions): void {
@@ -47,7 +47,7 @@ async function writeDuring(commands: readonly string[], write: (id: number) => P
   })
   const moreWrites = async (): Promise<void> => {
     const goal = acknowledged.length + 20
-    await vi.waitUntil(() => acknowledged.length >= goal, PATIENTLY)
+    await whenTrue(() => acknowledged.length >= goal, 10)
   }
   try {
     await moreWrites()
@@ -155,9 +155,9 @@ describeWith('redis', 'switchover of Redis', () => {
     const redis = await throughSentinels()
     expect(await redis.ping()).toBe('PONG')
     const beats = Number(await redis.get('beats'))
-    await vi.waitUntil(async () => Number(await redis.get('beats')) > beats + 2, PATIENTLY)
+    await whenTrue(async () => Number(await redis.get('beats')) > beats + 2, 10)
     await must('disconnect a1 | n1')
-    await vi.waitUntil(async () => (await must('stderr a1')).includes('ECONNRESET'), PATIENTLY)
+    await whenTrue(async () => (await must('stderr a1')).includes('ECONNRESET'), 10)
     const closed = new Promise((resolve) => redis.once('close', () => resolve('closed')))
     await must('disconnect c1 | n1')
     expect(await closed).toBe('closed')

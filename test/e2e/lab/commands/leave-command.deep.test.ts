@@ -1,6 +1,7 @@
-import { expect, onTestFinished, test, vi } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import { openLabFor } from '../../../../src/lab/open-lab.ts'
 import { freshFolder, must } from '../../../lab/real-lab.ts'
+import { eventually } from '../../../wait.ts'
 
 /** The step-by-step behaviour of `leave` is tested in `test/lab/run/leave-tracker.test.ts`. */
 test('an aborted leave names the nodes it waits for, and the process exits once its data is handed off', async () => {
@@ -11,11 +12,11 @@ test('an aborted leave names the nodes it waits for, and the process exits once 
   const patience = new AbortController()
   const leaving = lab.do('leave n6', { signal: patience.signal })
   const told = (): readonly (string | undefined)[] => lab.run.events.recent().map(({ text }) => text)
-  await vi.waitFor(() => expect(told()).toContain('leave n6 waits for n4, which is dead'), { timeout: 20_000 })
+  await eventually(() => expect(told()).toContain('leave n6 waits for n4, which is dead'))
   patience.abort()
   expect((await leaving).status).toBe('unknown')
   expect(lab.run.cluster.ids).toContain('n6')
   await must(lab, 'restart n4')
-  await vi.waitFor(() => expect(lab.run.cluster.ids).not.toContain('n6'), { timeout: 20_000 })
+  await eventually(() => expect(lab.run.cluster.ids).not.toContain('n6'))
   await must(lab, 'expect healthy within 20s', 'expect placement')
 })

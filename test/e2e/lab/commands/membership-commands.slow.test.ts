@@ -1,9 +1,11 @@
 /** Tests that joins and leaves in progress do not block other commands. */
-import { afterAll, beforeAll, expect, test, vi } from 'vitest'
+
+import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { Lab } from '../../../../src/lab/lab.ts'
 import { openLabFor } from '../../../../src/lab/open-lab.ts'
 import { retireNode } from '../../../../src/lab/run/membership/node-lifecycle.ts'
 import { freshFolder, must, say } from '../../../lab/real-lab.ts'
+import { eventually } from '../../../wait.ts'
 
 let lab: Lab
 beforeAll(async () => {
@@ -51,7 +53,7 @@ test('leave removes a dead node and warns of data loss; the suggested undo works
 test('a pending leave ends when the node is removed, and does not affect it after it rejoins', async () => {
   await must(lab, 'partition n3 | rest')
   const leaving = lab.do('leave n3')
-  await vi.waitFor(() => expect(lab.run.leaving.isDraining('n3')).toBe(true), { timeout: 10_000 })
+  await eventually(() => expect(lab.run.leaving.isDraining('n3')).toBe(true))
   expect(await say(lab, 'remove n3')).toMatch(/^ok removed n3 without copying its data: .*; undo: join n3$/)
   expect(await leaving).toMatchObject({ status: 'ok', text: 'n3 was removed by another command while it was leaving' })
   await must(lab, 'heal', 'join n3', 'expect members = 5', 'expect members = 5 for 3s')

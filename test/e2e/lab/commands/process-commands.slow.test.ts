@@ -1,6 +1,8 @@
 /** Tests what each process command does to a live, a sleeping and a dead node, and what it answers (LANGUAGE §1). */
-import { describe, expect, test, vi } from 'vitest'
+
+import { describe, expect, test } from 'vitest'
 import { sharedLab } from '../../../lab/real-lab.ts'
+import { eventually } from '../../../wait.ts'
 
 describe('on five nodes', () => {
   const shared = sharedLab({ nodes: 5 })
@@ -109,7 +111,7 @@ describe('on three nodes with disk faults', () => {
 
   test('a node that lost its disk is readmitted and becomes a voter again', async () => {
     await must('put city Oslo timeout=10s', 'restart n1')
-    await vi.waitFor(() => expect(shared.lab.run.lostForGood('n1')).toBe(false), { timeout: 10_000 })
+    await eventually(() => expect(shared.lab.run.lostForGood('n1')).toBe(false))
     await must('expect voters = 3 within 10s', 'expect healthy within 10s')
     expect(events.map(({ text }) => text)).toContain('n1 lost its disk: it neither votes nor counts until the others have readmitted it')
     expect(await say('recover')).toBe('ok nothing is broken')

@@ -1,10 +1,12 @@
 /** Tests the lab on a real Dynamo cluster: siblings at the prompt, joins and leaves, helpers, and one lab file in two modes. */
-import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
+
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { openLab } from '../../../../src/api.ts'
 import type { Lab } from '../../../../src/lab/lab.ts'
 import { openLabFor } from '../../../../src/lab/open-lab.ts'
 import { freshFolder, must, say } from '../../../lab/real-lab.ts'
 import { run } from '../../../lab/suites/run-labs-fixture.ts'
+import { eventually } from '../../../wait.ts'
 
 function openDynamo(settings: Readonly<Record<string, string>> = {}): Promise<Lab> {
   return openLabFor({
@@ -133,7 +135,7 @@ describe('a lab in Dynamo mode', () => {
     await must(lab, 'reset mode=raft nodes=3', 'put x 1 timeout=10s', 'expect leader != none')
     expect(await say(lab, 'reset mode=dynamo n=4')).toBe('refused: n=4 keeps each key on 4 nodes, which is impossible in a 3-node cluster')
     await must(lab, 'reset mode=dynamo n=2 r=1 w=1', 'put x 1')
-    await vi.waitFor(() => expect(lab.scene.facts).not.toBeNull())
+    await eventually(() => expect(lab.scene.facts).not.toBeNull())
   })
 })
 

@@ -1,10 +1,12 @@
 /** Tests, on real processes, that the lab takes features which Raft lacks from the mode's definition. */
+
 import { fileURLToPath } from 'node:url'
-import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest'
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import { Lab } from '../../../../src/lab/lab.ts'
 import { optionsFromSettings } from '../../../../src/lab/run/options-from-settings.ts'
 import { freshFolder, must, say } from '../../../lab/real-lab.ts'
 import { freshScript, type Script, toyMode } from '../../../lab/toy/mode.ts'
+import { eventually } from '../../../wait.ts'
 
 const script: Script = freshScript()
 let lab: Lab
@@ -90,7 +92,7 @@ describe('commands, sets, facts and checks of the mode', () => {
   })
 
   it("the scene and the status show the mode's facts instead of a leader", async () => {
-    await vi.waitFor(() => expect(lab.scene.facts).toEqual([{ name: 'hints', value: '0' }]))
+    await eventually(() => expect(lab.scene.facts).toEqual([{ name: 'hints', value: '0' }]))
     expect(await say(lab, 'status')).toMatch(/\nhints +0\n/)
     expect(await say(lab, 'status')).not.toContain('leader')
   })

@@ -1,10 +1,11 @@
 /** Compares the sessions that a demoted primary of the lab keeps with those of a plain PostgreSQL standby and a plain Redis replica. */
 
 import type pg from 'pg'
-import { expect, test, vi } from 'vitest'
+import { expect, test } from 'vitest'
 import { describeWith } from '../../../../needs.ts'
+import { eventually, whenTrue } from '../../../../wait.ts'
 import { codeOf, loggedIn, outcomeOf, postgresClient, redisClient } from './clients.ts'
-import { openLabSite, openPlainPostgres, openPlainRedis, PATIENTLY, type Site } from './sites.ts'
+import { openLabSite, openPlainPostgres, openPlainRedis, type Site } from './sites.ts'
 
 const LONG = { timeout: 180_000 }
 const INSERT = 'INSERT INTO orders VALUES (1)'
@@ -171,7 +172,7 @@ describeWith('postgres', 'a demoted PostgreSQL', () => {
         acknowledged.push(id)
       }
     })
-    await vi.waitUntil(() => acknowledged.length > 20, PATIENTLY)
+    await whenTrue(() => acknowledged.length > 20)
     await must('switchover n2')
     expect(await Promise.all(errors)).toEqual(writers.map(() => (demote === 'restart' ? '57P01' : '0A000')))
     expect(await late.ending).toBe('57P01')
@@ -191,13 +192,13 @@ describeWith('postgres', 'a demoted PostgreSQL', () => {
 
 describeWith('redis', 'a demoted Redis', () => {
   async function observe({ url }: Site, demote: () => Promise<unknown>): Promise<object> {
-    const open = () => vi.waitFor(() => loggedIn(redisClient(url)), PATIENTLY)
+    const open = () => eventually(() => loggedIn(redisClient(url)), 50)
     const [{ redis }, worker, subscriber, transaction] = [await open(), await open(), await open(), await open()]
     await subscriber.redis.subscribe('news')
     await transaction.redis.multi({ pipeline: false })
     await transaction.write()
     const waiting = outcomeOf(worker.redis.blpop('jobs', 0))
-    await vi.waitUntil(async () => String(await redis.client('LIST')).includes('cmd=blpop'), PATIENTLY)
+    await whenTrue(async () => String(await redis.client('LIST')).includes('cmd=blpop'), 50)
     await demote()
     return {
       waiting: await waiting,
@@ -218,7 +219,7 @@ describeWith('redis', 'a demoted Redis', () => {
       const { hostname, port, password } = new URL(successor.url)
       await redis.config('SET', 'masterauth', password)
       await redis.replicaof(hostname, port)
-      await vi.waitUntil(async () => (await redis.info('replication')).includes('master_link_status:up'), PATIENTLY)
+      await whenTrue(async () => (await redis.info('replication')).includes('master_link_status:up'), 50)
     })
     expect(plain).toMatchObject({ waiting: 'UNBLOCKED', write: 'READONLY', read: 'ok', role: 'slave' })
     const site = await openLabSite('redis', { preset: 'fast' })

@@ -1,10 +1,11 @@
 /** Kills, restarts and stops a plain server and the lab's primary, and compares what a client sees of both. */
 
 import { setTimeout as pause } from 'node:timers/promises'
-import { expect, test, vi } from 'vitest'
+import { expect, test } from 'vitest'
 import { describeWith } from '../../../../needs.ts'
+import { eventually, whenTrue } from '../../../../wait.ts'
 import { type Client, loggedIn, postgresClient, redisClient } from './clients.ts'
-import { openLabSite, openPlainPostgres, openPlainRedis, PATIENTLY, type Site } from './sites.ts'
+import { openLabSite, openPlainPostgres, openPlainRedis, type Site } from './sites.ts'
 
 /** A running server answers well within this time. */
 const SILENCE_MS = 500
@@ -14,7 +15,7 @@ const STARTING = ['57P03', 'LOADING']
 const orSilence = (outcome: Promise<string>): Promise<string> => Promise.race([outcome, pause(SILENCE_MS, 'silent')])
 
 async function observe(site: Site, connect: (url: string) => Client): Promise<object> {
-  const open = (): Promise<Client> => vi.waitFor(() => loggedIn(connect(site.url)), PATIENTLY)
+  const open = (): Promise<Client> => eventually(() => loggedIn(connect(site.url)), 50)
   const [idle, writer] = [await open(), await open()]
 
   await site.sleep()
@@ -33,7 +34,7 @@ async function observe(site: Site, connect: (url: string) => Client): Promise<ob
 
   const logins = new Set<string>()
   const restarted = site.restart()
-  await vi.waitUntil(async () => logins.add(await connect(site.url).login).has('ok'), { ...PATIENTLY, interval: 1 })
+  await whenTrue(async () => logins.add(await connect(site.url).login).has('ok'), 1)
   await restarted
   const restart = { errors: [...logins].filter((code) => !['ok', 'ECONNREFUSED', ...STARTING].includes(code)) }
   return { hang, afterHang, crash, restart }
@@ -63,7 +64,7 @@ describeWith('redis', 'the writer address of a dead primary', () => {
     const { url, must } = await openLabSite('redis', { preset: 'fast' })
     await must('kill n1')
     const logins = new Set<string>()
-    await vi.waitUntil(async () => logins.add(await redisClient(url).login).has('ok'), { ...PATIENTLY, interval: 50 })
+    await whenTrue(async () => logins.add(await redisClient(url).login).has('ok'), 50)
     expect([...logins]).toEqual(['ECONNREFUSED', 'ok'])
     await must('kill n2 n3 s1 s2 s3')
     expect(await redisClient(url).login).toBe('ECONNREFUSED')

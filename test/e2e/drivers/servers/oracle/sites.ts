@@ -1,19 +1,20 @@
 /** The two places in which a client meets a fault: at plain servers that the test starts itself, and at the lab's writer address. */
+
 import { type ChildProcess, execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { chownSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { promisify } from 'node:util'
-import { expect, onTestFinished, vi } from 'vitest'
+import { expect, onTestFinished } from 'vitest'
 import { openLab } from '../../../../../src/api.ts'
 import type { LabHandle } from '../../../../../src/api-types.ts'
 import { unprivilegedUser } from '../../../../../src/drivers/servers/data-folders.ts'
 import { findProgram } from '../../../../../src/drivers/servers/program-lookup.ts'
 import { REDIS_PROGRAM } from '../../../../../src/drivers/servers/redis/system.ts'
 import { RunAddresses } from '../../../../../src/network/tcp/run-addresses.ts'
+import { eventually, whenTrue } from '../../../../wait.ts'
 
-export const PATIENTLY = { timeout: 30_000, interval: 10 }
 const PASSWORD = 'plain'
 
 export interface Site {
@@ -70,7 +71,7 @@ export async function openPlainPostgres(): Promise<Site & { startStandby(): Prom
     const { host, port } = await freeAddress()
     const flags = ['-D', data, '-h', host, '-p', String(port), '-k', '', '-c', 'dynamic_shared_memory_type=mmap', '-c', 'fsync=off']
     const site = runServer(`postgresql://lab:${PASSWORD}@${host}:${port}/postgres`, [join(bin, 'postgres'), ...flags], options)
-    await vi.waitFor(() => tool('pg_isready', '-h', host, '-p', String(port), '-U', 'postgres'), PATIENTLY)
+    await eventually(() => tool('pg_isready', '-h', host, '-p', String(port), '-U', 'postgres'), 10)
     return site
   }
   writeFileSync(join(dir, 'password'), PASSWORD)
@@ -106,7 +107,7 @@ function runServer(url: string, [program = '', ...args]: readonly string[], opti
     signalAll('SIGSTOP')
     const children = signalAll('SIGKILL')
     await exited
-    await vi.waitUntil(() => children.every(hasEnded), PATIENTLY)
+    await whenTrue(() => children.every(hasEnded), 10)
   }
   onTestFinished(async () => {
     if (!isRunning()) return
