@@ -19,7 +19,7 @@ const failedChecks = ({ checks }) => checks.filter(({ passed }) => !passed).map(
 
 describe('a protocol without clients', LONG, () => {
   test('passes its rounds if it is correct', async () => {
-    const { code, err, suites } = await chaos(folderWith('election', 'none'), '--simulated --seed 1 --rounds 2')
+    const { code, err, suites } = await chaos(folderWith('election', 'none'), '--simulated --seed 1 --rounds 2 --length 4s')
     expect(code, err).toBe(0)
     expect(suites[0].checks.map(({ name }) => name)).toEqual(expect.arrayContaining(['invariants', 'at-end']))
   })
@@ -43,7 +43,7 @@ describe('a protocol without clients', LONG, () => {
 })
 
 test('an assertion is a rule of the search and of the rounds', LONG, async () => {
-  const { code, search, suites } = await chaos(folderWith('assert-only', 'none'), '--simulated --seed 1 --rounds 1 --search')
+  const { code, search, suites } = await chaos(folderWith('assert-only', 'none'), '--simulated --seed 1 --rounds 1 --length 4s --search')
   expect([code, search.search.finding.rule, suites[0].status]).toEqual([1, 'assertion', 'failed'])
 })
 

@@ -8,6 +8,7 @@ import { freshFolder, ROOT, runBuilt } from '../built-cli-runner.ts'
 import { simulatedTable } from '../simulated-table.ts'
 
 const LONG = { timeout: 400_000 }
+const SHORT_ROUND = '--rounds 1 --length 4s'
 
 async function run(line, dir = freshFolder()) {
   const { code, out, err } = await runBuilt([...line.split(' '), '--json', '-'], '', dir)
@@ -25,14 +26,14 @@ function commandsOfChaos({ folder }) {
 }
 
 /** Attacks a durable register, which answers a request only if `condition` holds. */
-function attackRegister(condition, more = '', rounds = repetitions(1, 3)) {
+function attackRegister(condition, more = '', flags = `--rounds ${repetitions(1, 3)}`) {
   const dir = freshFolder()
   const source = `import { applyOp, protocol } from 'splitbrain/protocol'
 const p = protocol()
 const n1 = p.role({ disk: { values: {} } }, { request(me, op) { if (${condition}) me.reply(op, applyOp(me.disk.values, op)) } })
 export default p.define({ roles: { n1 }, checks: ['nothing-lost'], ${more} })`
   writeFileSync(join(dir, 'mine.js'), source)
-  return run(`chaos --mode ./mine.js --simulated --seed 1 --rounds ${rounds}`, dir)
+  return run(`chaos --mode ./mine.js --simulated --seed 1 ${flags}`, dir)
 }
 
 describe('a saved round', LONG, () => {
@@ -104,7 +105,7 @@ describe('a round', LONG, () => {
     ['> 99', 1, ['at-end']],
   ])('judges an atEnd rule that the number of keys is %s', async (bound, code, violated) => {
     const rule = `atEnd: { stored: (world) => Object.keys(world.all(n1)[0].disk.values).length ${bound} }`
-    expect(await attackRegister('true', rule, 1)).toMatchObject({ code, violated })
+    expect(await attackRegister('true', rule, SHORT_ROUND)).toMatchObject({ code, violated })
   })
 
   test.each([
@@ -113,12 +114,12 @@ describe('a round', LONG, () => {
     ["mayWait: ['census']", 0],
   ])('with recovers: { %s }, an own operation without an answer gives exit code %i', async (recovers, code) => {
     const more = `operations: { get: {}, put: {}, census: {} }, history: { any: (ops) => ops.length > 0 }, recovers: { ${recovers} }`
-    const result = await attackRegister("op.f !== 'census'", more, 1)
+    const result = await attackRegister("op.f !== 'census'", more, SHORT_ROUND)
     expect(result.code, result.err).toBe(code)
   })
 
   test('has no verdict if it served too little', async () => {
-    const { code, suites } = await attackRegister('me.now < 500 || me.now > 24_000', 'faults: { crash: false, clock: false }', 1)
+    const { code, suites } = await attackRegister('me.now < 500 || me.now > 24_000', 'faults: { crash: false, clock: false }', '--rounds 1')
     expect([code, suites[0].cases[0].commands.find(({ passed }) => !passed).command]).toEqual([4, 'expect acked >= 50'])
   })
 

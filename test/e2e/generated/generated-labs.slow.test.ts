@@ -119,7 +119,7 @@ const FOUND: Readonly<Record<string, Partial<LabPlan>>> = {
   },
 }
 
-test('the causes of earlier findings are gone', { timeout: LIMIT_MS }, async () => {
+test('the causes of earlier findings are gone', { tags: 'deep' }, async () => {
   const violated = await violatedProperties(Object.values(FOUND))
   expect(Object.keys(FOUND).filter((_, index) => violated[index]?.length !== 0)).toEqual([])
 })

@@ -69,7 +69,7 @@ describe.each([
 
 describe('simulated only', LONG, () => {
   test('a round of chaos finds a rule that a restart breaks', async () => {
-    const round = 'chaos --mode ./rule-after-restart.ts --simulated --seed 2 --rounds 1'
+    const round = 'chaos --mode ./rule-after-restart.ts --simulated --seed 2 --rounds 1 --length 4s'
     expect(await run(`${round} --set bug=numbers-begin-again`)).toMatchObject(broken('no number is given twice'))
     expect(await run(round)).toMatchObject(VALID)
   })
