@@ -21,6 +21,8 @@ export default defineConfig({
     globalSetup: 'test/scratch.ts',
     setupFiles: ['test/restore-worker.ts', 'test/property-seed.ts', 'test/deep-timeout.ts'],
     isolate: false,
+    // A forgotten `test.only` would skip the rest of its file.
+    allowOnly: false,
     sequence: { sequencer: LongestFirst },
     // All projects share one cache of transformed sources, in node_modules.
     experimental: { fsModuleCache: true },

@@ -2,13 +2,13 @@
 import { randomInt } from 'node:crypto'
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { parseArgs } from 'node:util'
-import { affectedTests } from './runner/affected.mjs'
+import { affectedLabs, affectedTests } from './runner/affected.mjs'
 import { recordDurations } from './runner/durations.mjs'
 import { baseCommit, changedPaths } from './runner/git.mjs'
 import { deepPaths, parseSlice, pathsOfSlice, rotatingSlice, SLICE_COUNT } from './runner/slices.mjs'
 import { labs, step, steps, vitest } from './runner/steps.mjs'
 import { summaryLines } from './runner/summary.mjs'
-import { kindOf, labFiles, SMOKE_FOLDER, testFiles } from './runner/tiers.mjs'
+import { kindOf, SMOKE_FOLDER, testFiles } from './runner/tiers.mjs'
 
 const QUICK_PARTS = ['types', 'lint', 'unit', 'e2e']
 const QUICK = { SPLITBRAIN_QUICK: '1' }
@@ -109,8 +109,11 @@ function deepParts() {
 function pathsOfChanges() {
   const since = flags.since ?? baseCommit('.') ?? refuse('--changed needs a Git repository')
   const changed = changedPaths('.', since) ?? refuse(`"${since}" is not a commit. Write it as in --changed --since HEAD~2`)
-  notes.push(`changed files since ${flags.since ?? since.slice(0, 9)}: ${changed.length}`)
-  return [...affectedTests('.', changed), ...labFiles('.').filter((path) => changed.includes(path))]
+  const paths = [...affectedTests('.', changed), ...affectedLabs('.', changed)]
+  notes.push(
+    `changed files since ${flags.since ?? since.slice(0, 9)}: ${changed.length}. Test files and labs that they select: ${paths.length}`,
+  )
+  return paths
 }
 
 const { values: flags, positionals: named } = readArguments()
@@ -121,6 +124,7 @@ if (flags.since !== undefined && !flags.changed) refuse('--since belongs to --ch
 if (flags.changed && (flags.ci || flags.full || isSliceOnly))
   refuse('--changed chooses the tests itself. Leave out --ci, --full and --slice')
 if (flags.list && !isSliceOnly && !flags.changed) refuse('--list shows what --changed or --slice would run. Add one of those')
+if (flags.list && named.length > 0) refuse('--list shows all parts. Leave out their names')
 if (flags.record && !flags.ci && !flags.full) refuse('--record stores the times of CI or of the deep round. Add --ci or --full')
 
 if (flags.list) {

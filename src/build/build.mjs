@@ -1,7 +1,7 @@
 // Bundles the product with esbuild. Entry points share their code as chunks, and each loads only the chunks that it needs.
 // `--dev` makes a build for debugging: not minified, and with source maps.
 import { spawnSync } from 'node:child_process'
-import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, utimesSync, writeFileSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'
 import { build } from 'esbuild'
 import { buildBrowserLab } from './browser-lab.mjs'
@@ -16,6 +16,7 @@ import { buildRunViewer } from './run-viewer.mjs'
 process.chdir(join(import.meta.dirname, '../..'))
 
 const dev = process.argv.includes('--dev')
+const startedAt = new Date()
 
 /** Patches for the dashboard's old dependencies: a dynamic require in blessed, and the deprecated `new Buffer`. */
 const mendBlessed = {
@@ -253,4 +254,6 @@ const folder = publish({
   // Rebuilding on every save would fill the disk within a day.
   keptMs: dev ? 15 * 60_000 : undefined,
 })
+// The tests rebuild if a source is newer than this file, which must include a source that was saved during the build.
+utimesSync('dist/THIRD-PARTY.txt', startedAt, startedAt)
 if (!dev) writeCodeCache(folder)

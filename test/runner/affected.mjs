@@ -1,14 +1,14 @@
 // Says which tests a changed file can affect, for `npm test -- --changed`. Imports cannot tell, since many tests drive the built command.
 import { readFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
-import { filesIn, SMOKE_FOLDER, testFiles } from './tiers.mjs'
+import { filesIn, labFiles, SMOKE_FOLDER, testFiles } from './tiers.mjs'
 
 /** Stands for all tests. */
 const ALL = ''
 
 /**
  * The tests of each folder, as beginnings of paths below `test/` or `test/e2e/`. A folder `src/NAME` also has the tests that begin with
- * NAME, and a mode those that have its name in their path.
+ * NAME, and a mode those that have its name in their path. Any file also has the tests whose text names it.
  */
 export const TESTS_OF = {
   'src/api': ['assert-protocol', 'package', 'earlier-releases'],
@@ -28,7 +28,7 @@ export const TESTS_OF = {
   'src/history': ['checkers', 'earlier-releases'],
   'src/lab': ['api', 'chaos', 'cli', 'simulated', 'generated', 'line-mode', 'resume', 'earlier-releases', 'docs'],
   'src/models': ['modes', 'checkers'],
-  'src/modes': ['lab/health', 'generated', 'earlier-releases', 'docs'],
+  'src/modes': ['sim', 'lab/health', 'generated', 'earlier-releases', 'docs'],
   'src/modes/shared': ['modes', 'lab/modes', 'sim'],
   'src/network': ['chaos', 'lab/commands', 'sim'],
   'src/protocol': [ALL],
@@ -46,13 +46,24 @@ export const TESTS_OF = {
   examples: ['docs', 'user-protocol', 'drivers', 'cli/chaos'],
   exercises: ['exercises', 'course'],
   failovers: ['cli/failover', 'drivers/servers'],
-  labs: ['docs', 'course', 'browser-lab'],
+  labs: ['docs', 'course', 'browser-lab', 'lab/suites'],
   'test/fixtures/releases': ['earlier-releases', 'browser-lab/earlier-pages'],
   'test/runner': ['runner', 'build'],
   '.ci': ['build'],
   'README.md': ['docs', 'tui/readme-picture'],
+  'package.json': [ALL],
   'package-lock.json': [ALL],
+  'tsconfig.json': [ALL],
+  'test/macos-preload.cjs': ['smoke'],
   'vitest.config.ts': [ALL],
+}
+
+const texts = new Map()
+
+function textOf(root, file) {
+  const path = join(root, file)
+  if (!texts.has(path)) texts.set(path, readFileSync(path, 'utf8'))
+  return texts.get(path)
 }
 
 const isIn = (path, folder) => path === folder || path.startsWith(`${folder}/`) || path === `${folder}.ts`
@@ -65,7 +76,7 @@ function usersOf(root, path, users = new Set()) {
   const name = fixture ?? `/${basename(path)}`
   const code = filesIn(root, 'test').filter((file) => /\.(tsx?|mjs)$/.test(file) && !file.startsWith('test/fixtures/'))
   for (const file of code) {
-    if (users.has(file) || !readFileSync(join(root, file), 'utf8').includes(name)) continue
+    if (users.has(file) || !textOf(root, file).includes(name)) continue
     users.add(file)
     if (!file.includes('.test.')) usersOf(root, file, users)
   }
@@ -74,8 +85,10 @@ function usersOf(root, path, users = new Set()) {
 
 /** Returns a test of whether a change of `path` can affect a test file. */
 function matcherOf(root, path) {
+  const namesPath = (file) => textOf(root, file).includes(path.replace(/^docs\//, ''))
+  if (path.startsWith('test/') && namesPath('vitest.config.ts')) return () => true
   const beginnings = Object.entries(TESTS_OF).flatMap(([folder, tests]) => (isIn(path, folder) ? tests : []))
-  const isListed = (test) => beginnings.some((beginning) => beginsWith(test, beginning))
+  const isListed = (test) => beginnings.some((beginning) => beginsWith(test, beginning)) || namesPath(test)
   if (path.endsWith('.md') && !path.startsWith('test/fixtures/')) return (test) => isListed(test) || beginsWith(test, 'docs')
   if (path.includes('.test.')) return (test) => test === path
   if (path.startsWith('test/')) {
@@ -87,6 +100,12 @@ function matcherOf(root, path) {
   const isOneMode = folder === 'modes' && dirname(path) !== 'src/modes'
   const isOwn = (test) => (isOneMode ? test.includes(mode) : beginsWith(test, folder))
   return (test) => isListed(test) || isOwn(test) || test.startsWith(SMOKE_FOLDER) || test === 'test/layers.test.ts'
+}
+
+/** Returns the changed labs, and those beside a changed program or picture. */
+export function affectedLabs(root, changed) {
+  const isAffectedBy = (lab, path) => (path.endsWith('.md') ? path === lab : dirname(path) === dirname(lab))
+  return labFiles(root).filter((lab) => changed.some((path) => isAffectedBy(lab, path)))
 }
 
 /** Returns the quick, slow and deep files that a change of these paths can affect. */

@@ -1,7 +1,7 @@
 /** Tests the table behind `npm test -- --changed`. */
 import { existsSync, readdirSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { affectedTests, beginsWith, TESTS_OF } from './affected.mjs'
+import { affectedLabs, affectedTests, beginsWith, TESTS_OF } from './affected.mjs'
 import { testFiles } from './tiers.mjs'
 
 const ALL = testFiles('.', ['quick', 'slow', 'deep'])
@@ -23,6 +23,8 @@ test.each([
   ['src/modes/dynamo/any.ts', 'test/e2e/lab/modes/dynamo-cluster.slow.test.ts', 'test/e2e/lab/modes/primary-cluster.slow.test.ts'],
   ['test/e2e/lab/stalled-lab.ts', 'test/e2e/lab/expect/stall-excuse.slow.test.ts', 'test/e2e/lab/minimise.slow.test.ts'],
   ['test/fixtures/patient/server.mjs', 'test/e2e/cli/chaos-failover-time.slow.test.ts', 'test/e2e/cli/chaos.slow.test.ts'],
+  ['docs/guides/clocks.md', 'test/report/formats/shiviz.test.ts', 'test/e2e/cli/chaos.slow.test.ts'],
+  ['labs/smoke.md', 'test/lab/suites/bundled-labs.test.ts', 'test/e2e/cli/chaos.slow.test.ts'],
   ['docs/guides/ci.md', 'test/docs/references.test.ts', 'test/e2e/cli/chaos.slow.test.ts'],
 ])('%s affects %s, and not %s', (changed, affected, other) => {
   const tests = affectedTests('.', [changed])
@@ -31,4 +33,14 @@ test.each([
 
 test('a changed test affects only itself, and no change affects nothing', () => {
   expect([affectedTests('.', [ALL[0]]), affectedTests('.', [])]).toEqual([[ALL[0]], []])
+})
+
+test.each(['package.json', 'test/scratch.ts', 'test/constant-exports.ts'])('%s affects all tests', (changed) => {
+  expect(affectedTests('.', [changed])).toEqual(ALL)
+})
+
+test('a lab is affected by its own text, and by a program in its folder', () => {
+  expect(affectedLabs('.', ['labs/smoke.md'])).toEqual(['labs/smoke.md'])
+  const folders = affectedLabs('.', ['labs/applications/bullmq.mjs']).map((lab) => lab.split('/')[1])
+  expect(new Set(folders)).toEqual(new Set(['applications']))
 })

@@ -59,7 +59,9 @@ export function readTests({ files, unhandled }, env) {
 /** Returns all the reasons why a lab did not pass. A final check, a crash or a warning can fail a lab whose blocks all passed. */
 export function reasonsOf({ cases, checks, incidents, warnings = [], cut }) {
   return [
-    ...cases.filter(({ status }) => status !== 'passed' && status !== 'skipped').map(({ line, why }) => `line ${line}: ${why}`),
+    ...cases
+      .filter(({ status }) => status !== 'passed' && status !== 'skipped')
+      .map(({ line, why, commands, failedIndex }) => `line ${commands[failedIndex]?.line ?? line}: ${why}`),
     ...checks.filter(({ passed }) => !passed).map(({ name, verdict, why }) => `${name} is ${verdict}: ${why}`),
     ...incidents.filter(({ explained }) => explained === null).map(({ text }) => text),
     ...warnings.map(({ code, message }) => `${message} [${code}]`),

@@ -6,6 +6,8 @@ import { execa } from 'execa'
 import { emptyResult, readLabs, readTests } from './reports.mjs'
 
 const NAME_WIDTH = 12
+/** Repeats a failure that belongs to no single test. */
+const ROUND = ['npm test --', ...process.argv.slice(2)].join(' ')
 const PROGRESS_REPORTER = join(import.meta.dirname, 'progress-reporter.mjs')
 const JSON_REPORTER = join(import.meta.dirname, 'json-reporter.mjs')
 
@@ -17,7 +19,7 @@ export const steps = []
  * the lists of `reports.mjs`. Without it, the command is one check. Its output is shown only after a failure, unless it `showsProgress`.
  * `again` is the command that repeats the step.
  */
-export async function step(name, [program, ...args], { read, env, again, isDeep = false, showsProgress = false }) {
+export async function step(name, [program, ...args], { read, env, again = ROUND, isDeep = false, showsProgress = false }) {
   process.stdout.write(name.padEnd(NAME_WIDTH))
   const folder = mkdtempSync(join(tmpdir(), 'splitbrain-step-'))
   const report = join(folder, 'report.json')
@@ -32,6 +34,7 @@ export async function step(name, [program, ...args], { read, env, again, isDeep 
   const isExplained = exitCode === 0 || failures.length > 0 || (exitCode === 4 && stalled.length > 0)
   if (!isExplained) failures.push({ name: `exit code ${exitCode}`, cause: all || shortMessage, again })
   if ([passed, failures, stalled, missing].flat().length === 0) failures.push({ name: 'no test ran', cause: all, again })
+  for (const failure of failures) failure.again ??= again
   if (failures.length > 0 && !showsProgress) console.log(`\n${all}`)
   const outcome = failures.length > 0 ? `${name} FAILED` : read ? `${passed.length} passed` : 'passed'
   console.log(`${showsProgress ? ' ' : ''}${outcome} in ${Math.round(durationMs / 1000)} s`)
@@ -57,6 +60,7 @@ export async function labs(name, paths, flags = []) {
   await step(name, [process.execPath, 'bin/splitbrain.js', 'run', ...paths, ...flags, '--strict', '--jobs', '2', '--json'], {
     read: (report) => readLabs(report, isSimulated),
     env: { SPLITBRAIN_REQUIRE_SERVERS: '0' },
+    again: `npm start -- run ${[...paths, ...flags].join(' ')} --strict`,
     isDeep: !isSimulated,
     // All labs on real processes take too long to run in silence.
     showsProgress: paths.includes('labs') && !isSimulated,
