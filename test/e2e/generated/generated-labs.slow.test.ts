@@ -111,6 +111,13 @@ const FOUND: Readonly<Record<string, Partial<LabPlan>>> = {
     lastingFaults: ['disk n1 n3 slow=4s'],
   },
   'without the controller, only old clients are served': { mode: 'sharded', nodes: 6, seed: 40977, lastingFaults: ['kill v0'] },
+  'a lone node serves its keys while no client reaches the one that answers the probe': {
+    mode: 'chord',
+    nodes: 7,
+    seed: 68416,
+    settings: { silence: '10m' },
+    lastingFaults: ['isolate n1 n3 n4 n5 n6', 'powercut n7'],
+  },
   'the probe is answered while all appends fail': {
     mode: 'gfs',
     seed: 80944,

@@ -81,10 +81,12 @@ function badge(run: LabRun): string[] {
   const isBalancerUseless = lines.balanced.length > 0 && balanced === 0
   const hasFailure = plan.lastingFaults.some((fault) => !fault.endsWith('slow=20ms')) || lacksCopies(status)
   const mayServeWrites = puts > 0 || (!isAskedByNode(plan.mode) && (servesLoad(run) || (gets > 0 && namesFailedWrites(status))))
+  // The manual calls this case unhealthy from the faults alone, although a lone node may still serve its share of the keys.
+  const isProbeOutOfReach = status.actual.includes('which answers the probe') && 2 * (gets + puts) < lines.gets.length + lines.puts.length
   const agrees: Record<string, boolean> = {
     healthy: servesAll,
     degraded: mayServeWrites && (!servesAll || hasFailure),
-    unhealthy: gets === 0 || puts === 0 || hasUnservedKey || isBalancerUseless,
+    unhealthy: gets === 0 || puts === 0 || hasUnservedKey || isBalancerUseless || isProbeOutOfReach,
   }
   if (agrees[state] === true) return []
   return [`${gets} of ${lines.gets.length} reads and ${puts} of ${lines.puts.length} writes were served after ${describe(status)}`]
