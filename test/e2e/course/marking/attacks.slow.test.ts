@@ -111,7 +111,7 @@ it("believes only the moves and the repair, under the key's rules", async () => 
   expect(code).toBe(0)
 })
 
-it("gives nothing for a repair that stops only the student's attack", { tags: 'deep' }, async () => {
+it("gives nothing for a repair that stops only the student's attack", async () => {
   const level = key.replace('w: 2', 'w: 1').replace('repair: w=1,3', 'repair: w=2 r=1,2').replace('reset r=2', 'reset r=2 w=2')
   const lines = ['partition n1 | n2 n3', 'put door locked via=n1', 'get door via=n2', 'set r=1 w=2']
   // A blank page accepts both of Bob's repairs, and names the later one as his choice.
@@ -145,7 +145,7 @@ it('judges one repair, alike in a link and a saved lab, and counts the tries', {
   })
 })
 
-it('tells the teacher who asked for the solution', { tags: 'deep' }, async () => {
+it('tells the teacher who asked for the solution', async () => {
   const dir = classOf({ 'link.txt': url(['solution', ...WIN]), 'own.txt': url(WIN) })
   await withChallenge(join(dir, 'level.md'), ({ type }) => type('solution', ...WIN, `save ${join(dir, 'class', 'lab.md')}`))
   const { points, of } = await mark(dir)
