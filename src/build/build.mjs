@@ -254,6 +254,6 @@ const folder = publish({
   // Rebuilding on every save would fill the disk within a day.
   keptMs: dev ? 15 * 60_000 : undefined,
 })
-// The tests rebuild if a source is newer than this file, which must include a source that was saved during the build.
+// The tests rebuild if a source is newer than this file. With the start as its time, a source that was saved during the build counts too.
 utimesSync('dist/THIRD-PARTY.txt', startedAt, startedAt)
 if (!dev) writeCodeCache(folder)

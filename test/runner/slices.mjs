@@ -6,10 +6,10 @@ import { readDurations, UNMEASURED } from './durations.mjs'
 import { baseCommit, commitTimeMs } from './git.mjs'
 import { labFiles, testFiles, tierOf } from './tiers.mjs'
 
-/** The number of slices through which `.ci/run` rotates. Each takes about five minutes on two cores. */
+/** The number of slices through which `.ci/run` rotates. The aim is about five minutes for each, on two cores. */
 export const SLICE_COUNT = 40
 const WEEK_MS = 7 * 24 * 3_600_000
-/** What a lab or a file is assumed to take until their time is recorded. */
+/** What a lab or a file is assumed to take until its time is recorded. */
 const ASSUMED_SECONDS = { lab: 20, file: 120 }
 
 /** Matches the name of the tag wherever it stands, since a file may compute its tags, and the import of `repetitions`. */

@@ -6,8 +6,8 @@ import { execa } from 'execa'
 import { emptyResult, readLabs, readTests } from './reports.mjs'
 
 const NAME_WIDTH = 12
-/** Repeats a failure that belongs to no single test. */
-const ROUND = ['npm test --', ...process.argv.slice(2)].join(' ')
+/** The command of this round, which repeats a failure that belongs to no single test. */
+const THIS_COMMAND = ['npm test --', ...process.argv.slice(2)].join(' ')
 const PROGRESS_REPORTER = join(import.meta.dirname, 'progress-reporter.mjs')
 const JSON_REPORTER = join(import.meta.dirname, 'json-reporter.mjs')
 
@@ -19,7 +19,7 @@ export const steps = []
  * the lists of `reports.mjs`. Without it, the command is one check. Its output is shown only after a failure, unless it `showsProgress`.
  * `again` is the command that repeats the step.
  */
-export async function step(name, [program, ...args], { read, env, again = ROUND, isDeep = false, showsProgress = false }) {
+export async function step(name, [program, ...args], { read, env, again = THIS_COMMAND, isDeep = false, showsProgress = false }) {
   process.stdout.write(name.padEnd(NAME_WIDTH))
   const folder = mkdtempSync(join(tmpdir(), 'splitbrain-step-'))
   const report = join(folder, 'report.json')
