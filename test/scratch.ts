@@ -23,5 +23,8 @@ export default function setup(): () => void {
   const folder = mkdtempSync(join(parent, PREFIX))
   process.env.TMPDIR = folder
   if (process.env.SPLITBRAIN_KEEP_SCRATCH === '1') return () => console.log(`the files of these tests are in ${folder}`)
-  return () => rmSync(folder, { recursive: true, force: true, maxRetries: 5 })
+  const remove = (): void => rmSync(folder, { recursive: true, force: true, maxRetries: 5 })
+  // After ctrl-C, Vitest exits without calling the cleanup function.
+  process.once('exit', remove)
+  return remove
 }

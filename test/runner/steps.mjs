@@ -1,5 +1,6 @@
 // Runs the commands of a round. A step that passes prints one line.
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { randomUUID } from 'node:crypto'
+import { existsSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { execa } from 'execa'
@@ -21,13 +22,12 @@ export const steps = []
  */
 export async function step(name, [program, ...args], { read, env, again = THIS_COMMAND, isDeep = false, showsProgress = false }) {
   process.stdout.write(name.padEnd(NAME_WIDTH))
-  const folder = mkdtempSync(join(tmpdir(), 'splitbrain-step-'))
-  const report = join(folder, 'report.json')
+  const report = join(tmpdir(), `splitbrain-step-${randomUUID()}.json`)
   const output = showsProgress ? ['pipe', 'inherit'] : 'pipe'
   const options = { reject: false, preferLocal: true, stdio: ['ignore', output, output], all: true, env }
   const { exitCode, shortMessage, durationMs, all } = await execa(program, read ? [...args, report] : args, options)
   const result = existsSync(report) ? read(JSON.parse(readFileSync(report, 'utf8'))) : emptyResult()
-  rmSync(folder, { recursive: true })
+  rmSync(report, { force: true })
   const { passed, failures, stalled, missing } = result
   if (exitCode === 0 && !read) passed.push(name)
   // `splitbrain run` exits with 4 if a lab has no verdict.
