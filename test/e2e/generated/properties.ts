@@ -11,6 +11,9 @@ import { clientsOverruleProbe, FAILING_NS, neverHealthyInFailure, reasonsWereSee
 import { isAskedByNode } from './mode-profiles.ts'
 import type { LabRun, Suite } from './run-labs.ts'
 
+/** The manual's "few seconds" for which failed writes keep a cluster `unhealthy`. */
+const OUTAGE_SHOWN_NS = 5e9
+
 const commandsOf = (suite: Suite): CommandResult[] => suite.cases.flatMap(({ commands }) => commands)
 const commandAt = ({ suite }: LabRun, line: number): CommandResult | undefined => commandsOf(suite).find((each) => each.line === line)
 const succeeded = (result: CommandResult | undefined): boolean => result !== undefined && !/^(fail|unknown|refused)\b/.test(result.actual)
@@ -66,6 +69,13 @@ function namesFailedWrites({ actual }: CommandResult): boolean {
   return /^observed .*the latest [\w ]*(writes|requests)[\w ]* failed/.test(actual)
 }
 
+/** Writes that all timed out show an outage. If it ends while no client tries, the lab cannot know that for some seconds. */
+function followsOutage({ events, history }: LabRun): boolean {
+  const statusNs = events.findLast((event) => event.type === 'command' && event.text === 'status')?.time ?? 0
+  const latest = history.filter(({ type, time }) => type !== 'invoke' && time > statusNs - OUTAGE_SHOWN_NS && time <= statusNs)
+  return latest.length > 1 && latest.every(({ type }) => type === 'info')
+}
+
 /** The badge of a settled cluster agrees with the gets and puts that are then made: through each node, or by old and new clients. */
 function badge(run: LabRun): string[] {
   const { lines, plan } = run.lab
@@ -83,10 +93,11 @@ function badge(run: LabRun): string[] {
   const mayServeWrites = puts > 0 || (!isAskedByNode(plan.mode) && (servesLoad(run) || (gets > 0 && namesFailedWrites(status))))
   // The manual calls this case unhealthy from the faults alone, although a lone node may still serve its share of the keys.
   const isProbeOutOfReach = status.actual.includes('which answers the probe') && 2 * (gets + puts) < lines.gets.length + lines.puts.length
+  const wasOutage = namesFailedWrites(status) && followsOutage(run)
   const agrees: Record<string, boolean> = {
     healthy: servesAll,
     degraded: mayServeWrites && (!servesAll || hasFailure),
-    unhealthy: gets === 0 || puts === 0 || hasUnservedKey || isBalancerUseless || isProbeOutOfReach,
+    unhealthy: gets === 0 || puts === 0 || hasUnservedKey || isBalancerUseless || isProbeOutOfReach || wasOutage,
   }
   if (agrees[state] === true) return []
   return [`${gets} of ${lines.gets.length} reads and ${puts} of ${lines.puts.length} writes were served after ${describe(status)}`]
