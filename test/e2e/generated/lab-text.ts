@@ -97,7 +97,8 @@ function writeStepsAndFaults({ mustSucceed, attempt, recover }: Script, plan: La
   const writes = isCore
     ? members.map((id, index) => `put w${index} 1 via=${id} as=c${index + 3} timeout=500ms &`)
     : OLD_CLIENTS.map((number) => `${write(number)} as=c${number} &`)
-  const settle = plan.longTimeouts == null ? SETTLE : LONG_PAUSE
+  // A primary serves until its lease ends, and only then does the probe's time begin.
+  const settle = plan.longTimeouts == null && mode !== 'primary' ? SETTLE : LONG_PAUSE
   for (const command of [...plan.lastingFaults.flatMap((fault) => fault.split('\n')), ...writes, 'await all', settle]) attempt(command)
   // A slow disk delays that halt by its sync.
   if (plan.lastingFaults.some((fault) => fault.endsWith('slow=4s'))) attempt(SETTLE)
