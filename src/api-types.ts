@@ -233,6 +233,8 @@ export interface CheckHistoryOptions {
   readonly consistency?: readonly string[]
   /** For `rw-register`: assumptions about the order of versions, such as `wfr-keys`. Default: those that the consistency models imply. */
   readonly assume?: readonly string[]
+  /** For `bank`: the sum of all accounts. Default: that of a read before all transfers. */
+  readonly total?: number | string
   /** Whether an unknown option is an error instead of a process warning. Default false. */
   readonly strict?: boolean
 }

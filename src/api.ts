@@ -29,7 +29,7 @@ const OPEN_OPTIONS = [
   'signal',
   'strict',
 ] satisfies (keyof Api.OpenLabOptions)[]
-const HISTORY_OPTIONS = ['model', 'consistency', 'assume', 'strict'] satisfies (keyof Api.CheckHistoryOptions)[]
+const HISTORY_OPTIONS = ['model', 'consistency', 'assume', 'total', 'strict'] satisfies (keyof Api.CheckHistoryOptions)[]
 const EVENT_NAMES = ['event', 'health', 'fault'] satisfies Parameters<Api.LabHandle['on']>[0][]
 
 export const openLab: typeof Api.openLab = async (options = {}, ...more: Api.OpenLabOptions[]) => {

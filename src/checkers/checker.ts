@@ -43,6 +43,8 @@ export interface VerdictDetails {
   readonly open: number
   /** What is in the check's scope but was not judged, one clause each. A verdict with any is never `valid`; see `withLeftOut`. */
   readonly leftOut?: readonly string[]
+  /** What a `valid` has not ruled out, because checking it is too costly or the history hides it. `why` ends with this clause. */
+  readonly notRuledOut?: string
   /** Set by the lab if all the evidence of a `valid` is older than the last change: one clause that says so. */
   readonly notJudged?: string
   /** The key that decided the verdict, for checkers that work per key. */

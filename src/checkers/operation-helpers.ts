@@ -102,17 +102,6 @@ export function witnessOf(operations: readonly (HistoryOperation | null | undefi
   return eventsOfOperations(operations.filter((operation) => operation != null))
 }
 
-/** A verdict without its counts. */
-export type Judgement = Pick<Verdict, 'verdict' | 'kind' | 'why' | 'witness'>
-
-export const valid = (why: string): Judgement => ({ verdict: 'valid', why, witness: [] })
-export const undecided = (why: string): Judgement => ({ verdict: 'unknown', why, witness: [] })
-export const invalid = (why: string, shown: readonly HistoryOperation[]): Judgement => ({
-  verdict: 'invalid',
-  why,
-  witness: witnessOf(shown),
-})
-
 export function textsOf(value: unknown): (string | null)[] {
   return (Array.isArray(value) ? value : [value]).map(valueTextOf)
 }

@@ -207,6 +207,7 @@ function addVerificationCommands(
       'for rw-register: wfr-keys, sequential-keys, linearizable-keys or none (default: what the consistency implies)',
       addNames,
     )
+    .option('--total <number>', 'for bank: the sum of all accounts (default: that of a read before all transfers)')
     .option('--report <file.html>', 'also write the verdict as a web page')
     .addHelpText('after', CHECK_HELP)
     .action(async (file: string, flags: CheckFlags) => done(await (await import('./commands/check.ts')).checkCommand(context, file, flags)))

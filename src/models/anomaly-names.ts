@@ -14,6 +14,8 @@ const EVERYDAY_NAMES: ReadonlyMap<string, string> = new Map([
   ['G1b', 'intermediate read'],
   ['internal', 'a transaction that contradicts itself'],
   ['lost-update', 'lost update'],
+  ['OTV', 'a transaction that is seen, and then missed'],
+  ['fractured-read', 'fractured read'],
   ...CYCLE_SUFFIXES.flatMap((suffix): [string, string][] => [
     [`G0${suffix}`, suffix === '' ? 'dirty write' : 'writes out of order'],
     [`G1c${suffix}`, 'circular information flow'],
@@ -41,9 +43,15 @@ const EVERYDAY_WORDS: readonly (readonly [word: string, anomaly: string])[] = [
   ['causal-reverse', 'G-single-item-realtime'],
 ]
 
+/** A lab looks for the anomalies of the strongest level, under which these two show as `G-single-item`. */
+const ONLY_OF_WEAK_LEVELS: readonly string[] = ['OTV', 'fractured-read']
+
 /** Elle's long names, its short ones without `-item`, and everyday names. */
 const ANOMALY_BY_WORD: ReadonlyMap<string, string> = new Map([
-  ...ANOMALIES_BY_SEVERITY.flatMap((name) => [[name, name] as const, [name.replace('-item', ''), name] as const]),
+  ...ANOMALIES_BY_SEVERITY.filter((name) => !ONLY_OF_WEAK_LEVELS.includes(name)).flatMap((name) => [
+    [name, name] as const,
+    [name.replace('-item', ''), name] as const,
+  ]),
   ...EVERYDAY_WORDS,
 ])
 

@@ -3,6 +3,9 @@ import type { EndpointId } from '../protocol/machine.ts'
 import { SortedMap } from '../util/sorted-map.ts'
 import type { SnapshotRow } from './state-machine.ts'
 
+/** The fact in which the answer to `queue` has the number of jobs. */
+export const LENGTH_FACT = 'jobs'
+
 export interface QueuedJob {
   readonly id: number
   readonly text: string

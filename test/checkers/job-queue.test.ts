@@ -75,8 +75,14 @@ test.each([
   ['a job from nowhere', [push(1, 1), take(5, 'c1', '2.1', 10)], 'c1 got job 2, "work 2", which was never enqueued'],
   [
     'fewer than there must be',
-    [push(1, 1), push(3, 2), done(5, '1.1'), { client: 'c0', f: 'queue', value: null, at: 9, facts: { atMs: 9, jobs: 0, free: 0 } }],
-    '2 jobs were enqueued and at most 1 finished, but c0 saw only 0 left in the queue',
+    [
+      push(1, 1),
+      push(3, 2),
+      take(5, 'c1', '1.1', 1005),
+      done(7, '1.1'),
+      { client: 'c0', f: 'queue', value: null, at: 9, facts: { atMs: 9, jobs: 0, free: 0 } },
+    ],
+    'c0 saw only 0 left in the queue. Lost: job 2',
   ],
 ] as const)('%s', (_, told, why) => {
   const broken = verdict(...told)

@@ -73,9 +73,9 @@ describe('set', () => {
     if (verdict === 'invalid') expect(historyFileModels.get('set')?.check(found.witness, LIMITS).verdict).toBe('invalid')
   })
 
-  test('without lineage, a later put may legitimately have removed an element', () => {
+  test('without lineage, a later put may have removed an element, or lost it', () => {
     const text = 'c1 append ,a -> ,a @ 0-10\nc2 put ,b @ 20-30\nc3 get -> ,b @ 40-50'
-    expect(judge('set', text, script).verdict).toBe('valid')
+    expect(judge('set', text, script).verdict).toBe('unknown')
     expect(judge('set', 'c2 put ,b @ 0-5\nc1 append ,a -> ,b,a @ 6-10\nc3 get -> ,b @ 40-50', script).verdict).toBe('invalid')
   })
 })

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { linearizabilityChecker } from '../../src/checkers/linearizability/checker.ts'
-import { locksChecker } from '../../src/checkers/locks.ts'
+import { locksChecker } from '../../src/checkers/locks/checker.ts'
 import { keyValueOnly } from '../../src/checkers/subhistory-check.ts'
 import type { HistoryEvent } from '../../src/history/event-types.ts'
 import type { ResultFacts } from '../../src/protocol/machine.ts'

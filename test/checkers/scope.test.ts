@@ -91,8 +91,8 @@ describe.each<[check: string, model: string, write: Step, value: string]>([
   const steps: Step[] = [['put', 'a', '1'], ['get', 'a', '1'], write, failedRead('a', 'c90')]
 
   test('is unknown, although an earlier read was answered', async () => {
-    expect(inLab(check, ...steps)).toMatchObject(unknown('the last read of a was not answered'))
-    expect(await inFile(model, ...steps)).toMatchObject(unknown('the last read of a was not answered'))
+    expect(inLab(check, ...steps)).toMatchObject(unknown('read'))
+    expect(await inFile(model, ...steps)).toMatchObject(unknown('read'))
   })
 
   test('is valid once any client has read the key', () => {

@@ -6,7 +6,8 @@ import { type ListingFacts, READ, WRITE } from '../../models/id-workload.ts'
 import { plural } from '../../util/plural.ts'
 import type { Verdict } from '../checker.ts'
 import { clientNameOf, formatHistoryTime } from '../explain/value-format.ts'
-import { countsOf, invalid, type Judgement, undecided, valid } from '../operation-helpers.ts'
+import { invalid, type Judgement, undecided, valid } from '../judgement.ts'
+import { countsOf } from '../operation-helpers.ts'
 import { doubtAboutAbsence, doubtAboutRecords, doubtAboutSuccess, type Evidence, idsAdvice } from './evidence.ts'
 
 export interface ListedWrite {

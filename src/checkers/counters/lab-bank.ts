@@ -1,7 +1,9 @@
 /** Applies the bank checker to the commands `pay` and `balances` in a lab's history, which may hold other operations too. */
+import Big from 'big.js'
 import type { HistoryEvent } from '../../history/event-types.ts'
+import { ACCOUNTS, CUSTOMERS, OPENING_BALANCE } from '../../models/bank.ts'
 import type { Checker } from '../checker.ts'
-import { bankChecker } from './bank.ts'
+import { bankChecker, checkBank } from './bank.ts'
 
 /** The bank checker's name for each command. */
 const BANK_OPERATIONS: ReadonlyMap<string, string> = new Map([
@@ -13,7 +15,11 @@ export const labBankChecker: Checker = {
   name: bankChecker.name,
   needs: ['balances'],
   help: 'postgres mode: the balances command always shows the same total, and no negative balance',
-  check: (history, limits) => bankChecker.check(history.map(toBankEvent), limits),
+  check(history) {
+    const recorded = new Map(history.map((event) => [toBankEvent(event), event]))
+    const verdict = checkBank([...recorded.keys()], new Big(CUSTOMERS.length * ACCOUNTS.length * OPENING_BALANCE), CUSTOMERS)
+    return { ...verdict, witness: verdict.witness.map((event) => recorded.get(event) ?? event) }
+  },
 }
 
 /** The checker skips every event that has `about`, so it is removed from the bank's events and set on all others. */

@@ -112,7 +112,8 @@ function explainFailedWriteObserved({ key, table, last, others, evidence }: Viol
   const firstWriter = others.find((row) => mayWrite(table, row, value))
   const writtenFrom = firstWriter === undefined ? NEVER : table.begin(firstWriter)
   const readerRow = others.find((row) => table.required(row) === value && table.end(row) < writtenFrom)
-  if (readerRow === undefined) {
+  // The initial value needs no writer.
+  if (readerRow === undefined || value === table.initial) {
     const why = `${describeOperation(failed)} was refused at ${timeOf(failed)}, but earlier answers show that it took effect`
     return { ...titledViolation('refused', key, why), witness: [...evidence(), last] }
   }

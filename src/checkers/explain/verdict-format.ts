@@ -30,7 +30,15 @@ export function witnessTable(witness: readonly HistoryEvent[], namesNodes = fals
     withNode(['who', 'asked', 'from ms', 'to ms', 'answer'], 'node'),
     ...pairOperations(witness, true).map((operation) => withNode(witnessRow(operation), operation.completion?.node ?? '?')),
   ]
-  return alignColumns(rows, (column) => column === 2 || column === 3).map((line) => `  ${line}`)
+  return abridgeProof(alignColumns(rows, (column) => column === 2 || column === 3)).map((line) => `  ${line}`)
+}
+
+/** A proof about a counter or a queue may need thousands of operations. This many of its first and of its last lines are shown. */
+const SHOWN_PROOF_LINES = 50
+
+export function abridgeProof(lines: readonly string[]): readonly string[] {
+  const omitted = lines.length - 2 * SHOWN_PROOF_LINES
+  return omitted <= 1 ? lines : lines.toSpliced(SHOWN_PROOF_LINES, omitted, `… ${omitted} more lines`)
 }
 
 export function formatMeasurements({ rows = [] }: Verdict): string[] {

@@ -5,7 +5,7 @@ import type { CheckLimits, Verdict } from '../checker.ts'
 import { judgeSteps } from '../linearizability/checker.ts'
 import { withNotes } from '../scope.ts'
 import { checkTransactionBytes } from '../transactions/check-transaction-file.ts'
-import { historyFileModels, historyModelNames } from './checkers-by-model.ts'
+import { bankWithTotal, historyFileModels, historyModelNames } from './checkers-by-model.ts'
 import { type ModelOptions, transactionKindOf, validateModelOptions } from './model-options.ts'
 import { StepTableReader } from './step-table-reader.ts'
 import { describeOutOfScope, rejectUnsupportedOperations } from './supported-operations.ts'
@@ -33,7 +33,7 @@ export async function checkHistoryBytes(
     const { consistency: models = [], assume } = options
     return (await checkTransactionBytes(bytes, file, { kind, models, limits, ...(assume !== undefined && { assume }) })).verdict
   }
-  const checker = historyFileModels.get(model)
+  const checker = options.total === undefined ? historyFileModels.get(model) : bankWithTotal(String(options.total))
   if (checker === undefined) throw new UnknownModel(`unknown model ${model}; available: ${historyModelNames.join(', ')}`)
   const { semantics } = checker
   const history = await (semantics === undefined

@@ -1,14 +1,16 @@
 import { modeStores } from '../../models/mode-stores.ts'
+import { parseDecimal } from '../../util/decimal.ts'
 import { availabilityChecker, availableChecker } from '../availability.ts'
 import type { Checker } from '../checker.ts'
-import { bankChecker } from '../counters/bank.ts'
+import { bankChecker, checkBank } from '../counters/bank.ts'
 import { counterChecker } from '../counters/counter.ts'
 import { nothingLostChecker } from '../durability/nothing-lost.ts'
 import { perKey } from '../independent-keys.ts'
 import { judgeLinearizable } from '../linearizability/checker.ts'
 import { BUILT_IN_KV, type KvSemantics, MUTEX_FREE } from '../linearizability/register-model.ts'
-import { locksChecker } from '../locks.ts'
+import { locksChecker } from '../locks/checker.ts'
 import { modeStoreChecker } from '../mode-checker-adapter.ts'
+import { messageFileChecker } from '../queues/at-least-once.ts'
 import { queueChecker } from '../queues/queue.ts'
 import { setChecker } from '../sets/final-read-set-checker.ts'
 import { setFullChecker } from '../sets/set-full.ts'
@@ -64,6 +66,7 @@ export const historyFileModels: ReadonlyMap<string, HistoryFileModel> = new Map(
     ...[setChecker, setFullChecker].map((checker) => keyValueOnly(perKey({ ...checker, values: 'set' }))),
     keyValueOnly(perKey(counterChecker)),
     fileQueueChecker(),
+    messageFileChecker,
     perKey(bankChecker),
     availabilityChecker,
     availableChecker,
@@ -75,6 +78,10 @@ export const historyFileModels: ReadonlyMap<string, HistoryFileModel> = new Map(
 
 /** All names that `--model` takes. Transactions are checked as their file is read, so they have no entry in `historyFileModels`. */
 export const historyModelNames: readonly string[] = [...historyFileModels.keys(), ...TRANSACTION_KINDS]
+
+export function bankWithTotal(total: string): HistoryFileModel {
+  return perKey({ ...bankChecker, check: (history) => checkBank(history, parseDecimal(total) ?? undefined) })
+}
 
 /**
  * Creates the checker for queue history files. A generic enqueue/dequeue history is split by key first. A history of the built-in job queue

@@ -19,6 +19,7 @@ const OPERATIONS_BY_MODEL: Readonly<Record<string, { readonly asks: readonly str
   'set-full': { asks: ['add', 'read'], stored: STORE_OPERATIONS },
   counter: { asks: ['add', 'read'], stored: STORE_OPERATIONS },
   queue: { asks: ['enqueue', 'dequeue'] },
+  'at-least-once': { asks: ['push', 'take', 'enqueue', 'dequeue'] },
   bank: { asks: ['transfer', 'read'] },
   watches: { asks: ['watch', ...KEY_VALUE_OPERATIONS] },
   mutex: { asks: ['acquire', 'release'] },

@@ -4,48 +4,27 @@
  */
 import type { HistoryOperation } from '../../history/operation-pairing.ts'
 import { type Json, numberText, parseExact } from '../../util/exact-json.ts'
-import { groupBy } from '../../util/group-by.ts'
 import { plural } from '../../util/plural.ts'
 import type { Verdict } from '../checker.ts'
+import { includesSum, type Range, withAnyOf } from '../counters/subset-sums.ts'
+import { witnessOf } from '../operation-helpers.ts'
 import type { Gap, WorkloadChecker } from './types.ts'
 import { argumentOf, eventAsEdn, finding, resultOf, whereAndWhen, workloadOperations } from './workload-operations.ts'
 
-/** Both ends are included. */
-type Range = [low: bigint, high: bigint]
-
 /** Large and different deltas of unknown outcome can each double the number of ranges. Beyond this number, the verdict is `unknown`. */
 const MAX_RANGES = 100_000
+/** Beyond this number, a read before the end has only to lie between the lowest and the highest sum. */
+const MAX_EARLY_RANGES = 256
 const MAX_SHOWN_RANGES = 5
 
 const toBigInt = (value: Json): bigint => BigInt(numberText(value) ?? Number(value))
 const deltaOf = (add: HistoryOperation): bigint => toBigInt(argumentOf(add))
 const valueRead = (read: HistoryOperation): bigint => toBigInt(resultOf(read))
 
-/** Returns the union of the ranges and their copies moved by `delta`, sorted and with touching ranges joined. */
-function withOptionalDelta(ranges: readonly Range[], delta: bigint): Range[] {
-  const all = [...ranges, ...ranges.map(([low, high]): Range => [low + delta, high + delta])].sort(([a], [b]) => Number(a - b))
-  const joined: Range[] = []
-  for (const [low, high] of all) {
-    const last = joined.at(-1)
-    if (last === undefined || low > last[1] + 1n) joined.push([low, high])
-    else if (high > last[1]) last[1] = high
-  }
-  return joined
-}
-
 /** Returns every sum that the adds allow, or null if that takes more than MAX_RANGES ranges. */
-function acceptableSums(adds: readonly HistoryOperation[]): Range[] | null {
+function acceptableSums(adds: readonly HistoryOperation[]): readonly Range[] | null {
   const sum = adds.reduce((total, add) => (add.outcome === 'ok' ? total + deltaOf(add) : total), 0n)
-  const uncertain = adds.filter(({ outcome }) => outcome === 'info')
-  let ranges: Range[] = [[sum, sum]]
-  for (const [delta, { length }] of groupBy(uncertain, deltaOf)) {
-    // Batches of 1, 2, 4… equal deltas reach every multiple of the delta in a logarithmic number of steps.
-    for (let left = length, batch = 1; left > 0; left -= batch, batch *= 2) {
-      ranges = withOptionalDelta(ranges, delta * BigInt(Math.min(batch, left)))
-      if (ranges.length > MAX_RANGES) return null
-    }
-  }
-  return ranges
+  return withAnyOf([[sum, sum]], adds.filter(({ outcome }) => outcome === 'info').map(deltaOf), MAX_RANGES)
 }
 
 function formatRanges(ranges: readonly Range[]): string {
@@ -61,10 +40,7 @@ export const checkCounter: WorkloadChecker = (history) => {
   const attempted = operations.filter(({ f, invoke, begin }) => f === 'read' && invoke.final && begin > lastAddBegin)
   const finalReads = attempted.filter(({ outcome }) => outcome === 'ok')
   const acceptable = acceptableSums(adds)
-  const errors = finalReads.filter((read) => {
-    const value = valueRead(read)
-    return acceptable !== null && !acceptable.some(([low, high]) => low <= value && value <= high)
-  })
+  const errors = finalReads.filter((read) => acceptable !== null && !includesSum(acceptable, valueRead(read)))
   const verdict = (): Verdict => {
     if (acceptable === null)
       return judge(
@@ -77,7 +53,7 @@ export const checkCounter: WorkloadChecker = (history) => {
     const first = impossible ?? errors[0]
     if (first === undefined) return judge('valid', `${allowed}, and ${plural(finalReads.length, 'final read fits', 'final reads fit')}`)
     const why = `the final read ${whereAndWhen(first)} answered ${valueRead(first)}, but ${allowed}`
-    return judge('invalid', { ...finding(why, first), ...(impossible === undefined && { missed: true }) })
+    return judge('invalid', { why, witness: witnessOf([...adds, first]), ...(impossible === undefined && { missed: true }) })
   }
   const judged = new Set(finalReads)
   const earlierReads = operations.filter((read) => read.f === 'read' && read.outcome === 'ok' && !judged.has(read))
@@ -96,21 +72,22 @@ export const checkCounter: WorkloadChecker = (history) => {
   }
 }
 
-/** A read may miss any add, but it cannot lie outside the sums of the negative and of the positive deltas that were sent before it ended. */
+/** A read may miss any add, but it must be a sum of deltas that were sent before it ended. */
 function findImpossibleRead(reads: readonly HistoryOperation[], adds: readonly HistoryOperation[]): Gap | null {
+  let sums: readonly Range[] = [[0n, 0n]]
   let [low, high, next] = [0n, 0n, 0]
   for (const read of reads.toSorted((a, b) => a.end - b.end)) {
     for (let add = adds[next]; add !== undefined && add.begin < read.end; add = adds[++next]) {
+      if (add.outcome === 'fail') continue
       const delta = deltaOf(add)
       if (delta < 0n) low += delta
       else high += delta
+      sums = withAnyOf(sums, [delta], MAX_EARLY_RANGES) ?? [[low, high]]
     }
     const value = valueRead(read)
-    if (value < low || value > high)
-      return finding(
-        `a read ${whereAndWhen(read)} answered ${value}, but the adds sent by then allow only ${formatRanges([[low, high]])}`,
-        read,
-      )
+    if (includesSum(sums, value)) continue
+    const why = `a read ${whereAndWhen(read)} answered ${value}, but the adds sent by then allow only ${formatRanges(sums)}`
+    return { why, witness: witnessOf([...adds.slice(0, next), read]) }
   }
   return null
 }

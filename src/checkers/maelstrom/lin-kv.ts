@@ -96,7 +96,8 @@ export const checkLinKv: WorkloadChecker = (history, { limits }) => {
     gaps,
     unjudgedGaps,
     leftOut:
-      reads.length > 0 && reads.every((read) => strictReading(read) === 'ignored' || read.outcome === 'info')
+      reads.every((read) => strictReading(read) === 'ignored' || read.outcome === 'info') &&
+      (reads.length > 0 || !operations.some(({ f, outcome }) => f === 'cas' && outcome === 'ok'))
         ? ['no read was answered']
         : [],
     results: {

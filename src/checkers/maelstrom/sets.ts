@@ -42,7 +42,7 @@ export const checkSet: WorkloadChecker = (history) => {
   const additions = operations.filter(({ f }) => f !== 'read').map((operation) => ({ element: nameOf(argumentOf(operation)), operation }))
   const successfulReads = operations.filter(({ f, outcome }) => f === 'read' && outcome === 'ok')
   const { reads, gaps } = scanReads(successfulReads, additions)
-  const elements = buildTimelines({ key: '', additions, reads, mayBeRemoved: () => false, refused: null }).flatMap(judgeElement)
+  const elements = buildTimelines({ key: '', additions, reads, removalOf: () => 'none', refused: null }).flatMap(judgeElement)
   const withOutcome = (outcome: JudgedElement['outcome']): JudgedElement[] => elements.filter((element) => element.outcome === outcome)
   const [stable, lost, neverRead] = [withOutcome('stable'), withOutcome('lost'), withOutcome('never-read')]
   const stale = stable.filter(({ latencyMs }) => latencyMs > 0)
@@ -88,7 +88,10 @@ function scanReads(operations: readonly HistoryOperation[], additions: readonly 
         gaps.unexpected ??= finding(`${has(operation, value)}, which nobody had added`, operation, first)
         continue
       }
-      if (first.outcome === 'fail' && attempts.every((attempt) => attempt.operation.outcome === 'fail'))
+      if (
+        first.outcome === 'fail' &&
+        attempts.every((attempt) => attempt.operation.outcome === 'fail' || attempt.operation.begin > operation.end)
+      )
         gaps.refused ??= finding(`${has(operation, value)}, although its ${first.f} was refused with a definite error`, first, operation)
       const sizeBefore = elements.size
       if (elements.add(name).size === sizeBefore) gaps.repeated ??= finding(`${has(operation, value)} more than once`, first, operation)

@@ -4,25 +4,27 @@ import type { HistoryEvent } from '../../history/event-types.ts'
 import { type EdnValue, keyword } from '../../history/formats/syntax/edn-writer.ts'
 import type { HistoryOperation } from '../../history/operation-pairing.ts'
 import { checkTransactions } from '../transactions/check-transactions.ts'
+import { DEFAULT_CONSISTENCY_MODEL, forbiddenBy } from '../transactions/consistency-models.ts'
 import type { Anomaly, TransactionCheckOptions, TransactionKind, TransactionResult } from '../transactions/types.ts'
 import { findTransactionGaps } from './transaction-gaps.ts'
 import type { Gap, WorkloadChecker } from './types.ts'
 import { eventAsEdn, workloadOperations } from './workload-operations.ts'
 
 /** About the order of a register's versions, Maelstrom assumes only that what a transaction read precedes what it then wrote. */
-const REGISTER_OPTIONS = { assume: ['wfr-keys'], allowsUnwrittenValues: true }
+const REGISTER_OPTIONS = { assume: ['wfr-keys'] }
 
 function transactionChecker(kind: TransactionKind): WorkloadChecker {
   return (history, checkOptions) => {
     const { consistencyModels, limits } = checkOptions
     const { operations, judge } = workloadOperations(history)
     const { gaps, unjudgedGaps } = findTransactionGaps(operations, kind, checkOptions)
-    const options = { kind, models: consistencyModels, limits }
+    const options = { kind, models: consistencyModels, limits, isAsElle: true }
     try {
       const result =
         kind === 'list-append'
           ? checkTransactions(history, options)
           : checkRegisters(history, operations, { ...options, ...REGISTER_OPTIONS }, gaps)
+      if (result.verdict.verdict !== 'invalid' && gaps.length === 0) gaps.push(...findBeyondElle(history, options))
       return { verdict: result.verdict, gaps, unjudgedGaps, results: resultsOf(result, history) }
     } catch (error) {
       // A node's reply, or a transaction typed at the prompt, can repeat a write or lack a key.
@@ -30,6 +32,13 @@ function transactionChecker(kind: TransactionKind): WorkloadChecker {
       return { verdict: judge('unknown', `the transactions cannot be judged: ${error.message}`), gaps, results: {} }
     }
   }
+}
+
+/** Elle's rules for the levels below consistent-view are incomplete. */
+function findBeyondElle(history: readonly HistoryEvent[], options: TransactionCheckOptions): Gap[] {
+  if (forbiddenBy(options.models.length === 0 ? [DEFAULT_CONSISTENCY_MODEL] : options.models).has('G-single-item')) return []
+  const { verdict, why, witness } = checkTransactions(history, { ...options, isAsElle: false }).verdict
+  return verdict === 'invalid' ? [{ why, witness }] : []
 }
 
 export const checkListAppend: WorkloadChecker = transactionChecker('list-append')

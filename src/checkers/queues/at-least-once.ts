@@ -1,11 +1,13 @@
+import type { HistoryEvent } from '../../history/event-types.ts'
 import { finalReadClients } from '../../history/final-read-clients.ts'
 import type { HistoryOperation } from '../../history/operation-pairing.ts'
 import { groupBy } from '../../util/group-by.ts'
 import { plural } from '../../util/plural.ts'
 import type { Checker, Verdict } from '../checker.ts'
 import { formatHistoryValue } from '../explain/value-format.ts'
-import { dataOperations, elementOf, formatElementList, invalid, type Judgement, undecided, valid } from '../operation-helpers.ts'
-import { countMatched } from './queue.ts'
+import { invalid, type Judgement, undecided, valid } from '../judgement.ts'
+import { dataOperations, elementOf, formatElementList } from '../operation-helpers.ts'
+import { countMatched, foundQueueEmpty } from './queue.ts'
 
 const OPERATIONS = ['push', 'take']
 /** The least number of lost pushes that a witness shows, if there are as many. */
@@ -23,11 +25,26 @@ export const atLeastOnceChecker: Checker = {
   needs: ['take'],
   wantsReads: 'every-message',
   help: 'each confirmed push is delivered, perhaps twice; empties the queues',
-  check(history): Verdict {
-    const { operations, counts } = dataOperations(history.filter(({ f }) => OPERATIONS.includes(f)))
-    const queues = [...groupBy(operations, ({ key }) => key ?? '')].map(([name, ofQueue]) => queueOf(name, ofQueue))
-    return { ...judge(queues), ...counts }
-  },
+  check: (history) => checkMessages(history, isFinal),
+}
+
+/** A file may use Jepsen's names. Unless the lab recorded it, its drain is the last `take` of each queue. */
+export const messageFileChecker: Checker = {
+  ...atLeastOnceChecker,
+  values: 'queue',
+  check: (history) => checkMessages(history, (take, last) => isFinal(take) || (take === last && take.completion?.facts === undefined)),
+}
+
+type DrainTest = (take: HistoryOperation, last: HistoryOperation | undefined) => boolean
+
+const isFinal = ({ invoke }: HistoryOperation): boolean => finalReadClients.includes(invoke.client ?? '')
+const isPush = ({ f }: { readonly f: string }): boolean => f === 'push' || f === 'enqueue'
+const isTake = ({ f }: { readonly f: string }): boolean => f === 'take' || f === 'dequeue'
+
+function checkMessages(history: readonly HistoryEvent[], isDrain: DrainTest): Verdict {
+  const { operations, counts } = dataOperations(history.filter((event) => isPush(event) || isTake(event)))
+  const queues = [...groupBy(operations, ({ key }) => key ?? '')].map(([name, ofQueue]) => queueOf(name, ofQueue, isDrain))
+  return { ...judge(queues), ...counts }
 }
 
 interface Queue {
@@ -43,10 +60,10 @@ interface Queue {
   readonly duplicates: number
 }
 
-function queueOf(name: string, operations: readonly HistoryOperation[]): Queue {
-  const pushes = operations.filter(({ f, outcome }) => f === 'push' && outcome !== 'fail')
-  const takes = operations.filter(({ f }) => f === 'take')
-  const answered = takes.filter(({ outcome }) => outcome === 'ok')
+function queueOf(name: string, operations: readonly HistoryOperation[], isDrain: DrainTest): Queue {
+  const pushes = operations.filter((operation) => isPush(operation) && operation.outcome !== 'fail')
+  const takes = operations.filter(isTake)
+  const answered = takes.filter((take) => take.outcome === 'ok' || (take.f === 'dequeue' && foundQueueEmpty(take)))
   const pushesOf = groupBy(pushes, textOf)
   const deliveriesOf = groupBy(answered.filter(isDelivery), textOf)
   const confirmed = pushes.filter(({ outcome }) => outcome === 'ok')
@@ -54,7 +71,7 @@ function queueOf(name: string, operations: readonly HistoryOperation[]): Queue {
     name,
     invented: answered.filter((take) => isDelivery(take) && countMatched(pushesOf.get(textOf(take)) ?? [], [take]) === 0),
     missing: [...groupBy(confirmed, textOf)].flatMap(([text, same]) => same.slice(deliveriesOf.get(text)?.length ?? 0)),
-    emptyTake: answered.findLast((take) => !isDelivery(take) && finalReadClients.includes(take.invoke.client ?? '')),
+    emptyTake: answered.findLast((take) => !isDelivery(take) && isDrain(take, answered.at(-1))),
     indeterminateTakes: takes.filter(({ outcome }) => outcome === 'info'),
     confirmed: confirmed.length,
     duplicates: sumOf([...deliveriesOf], ([text, { length }]) => Math.max(0, length - (pushesOf.get(text)?.length ?? 0))),
@@ -64,7 +81,9 @@ function queueOf(name: string, operations: readonly HistoryOperation[]): Queue {
 function judge(queues: readonly Queue[]): Judgement & Pick<Verdict, 'key' | 'missed'> {
   const [invented] = queues.flatMap((queue) => queue.invented)
   if (invented !== undefined)
-    return invalid(`${formatHistoryValue(textOf(invented))} was delivered from ${invented.key}, but nobody had pushed it`, [invented])
+    return invalid(`${formatHistoryValue(textOf(invented))} was delivered from ${invented.key ?? 'the queue'}, but nobody had pushed it`, [
+      invented,
+    ])
   const confirmed = sumOf(queues, (queue) => queue.confirmed)
   if (confirmed === 0) return undecided('no push was confirmed, so no message could be lost')
   const losing = queues.filter((queue) => overdueIn(queue).length > queue.indeterminateTakes.length)
@@ -81,7 +100,10 @@ function judge(queues: readonly Queue[]): Judgement & Pick<Verdict, 'key' | 'mis
   const open = queues.find(({ missing }) => missing.length > 0)
   if (open !== undefined) {
     const reason = overdueIn(open).length > 0 ? 'a take of unknown outcome may explain that' : 'the queue was not emptied afterwards'
-    return { ...undecided(`${formatElementList(open.missing.map(textOf))} never left ${open.name}, but ${reason}`), missed: true }
+    return {
+      ...undecided(`${formatElementList(open.missing.map(textOf))} never left ${open.name || 'the queue'}, but ${reason}`),
+      missed: true,
+    }
   }
   const duplicates = sumOf(queues, (queue) => queue.duplicates)
   return valid(`${plural(confirmed, 'confirmed message')} delivered, with ${plural(duplicates, 'duplicate')}`)
@@ -92,12 +114,18 @@ function overdueIn({ missing, emptyTake }: Queue): HistoryOperation[] {
   return missing.filter(({ end }) => emptyTake !== undefined && end < emptyTake.begin)
 }
 
-function isDelivery({ completion }: HistoryOperation): boolean {
-  return completion?.facts?.text !== undefined
+function isDelivery(take: HistoryOperation): boolean {
+  return deliveredBy(take) != null
 }
 
-function textOf({ f, invoke, completion }: HistoryOperation): string {
-  return elementOf(f === 'push' ? invoke.value : completion?.facts?.text)
+/** The lab records a message in `facts`, and other tools as the answer's value. */
+function deliveredBy({ outcome, completion }: HistoryOperation): unknown {
+  if (outcome !== 'ok') return null
+  return completion?.facts === undefined ? completion?.value : completion.facts.text
+}
+
+function textOf(operation: HistoryOperation): string {
+  return elementOf(isPush(operation) ? operation.invoke.value : deliveredBy(operation))
 }
 
 function sumOf<T>(items: readonly T[], count: (item: T) => number): number {

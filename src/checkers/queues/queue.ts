@@ -3,9 +3,10 @@ import type { HistoryOperation } from '../../history/operation-pairing.ts'
 import { plural } from '../../util/plural.ts'
 import type { Checker, Verdict } from '../checker.ts'
 import { perKey } from '../independent-keys.ts'
-import { dataOperations, elementOf, formatElementList, invalid, type Judgement, undecided, valid } from '../operation-helpers.ts'
+import { invalid, type Judgement, undecided, valid } from '../judgement.ts'
+import { dataOperations, elementOf, formatElementList } from '../operation-helpers.ts'
 import { checkSubhistory, storeOfOperation } from '../subhistory-check.ts'
-import { isUnusedQueue, jobQueueChecker } from './job-queue.ts'
+import { isUnusedQueue, jobQueueChecker } from './jobs/checker.ts'
 
 /**
  * Checks that every enqueued element is dequeued exactly once, in any order. An element counts as lost only if a later dequeue found the
@@ -75,18 +76,25 @@ function checkElements(operations: readonly HistoryOperation[], elements: readon
   return valid(`${plural(dequeued.length, 'element')} dequeued, each as often as it was enqueued`)
 }
 
-/**
- * Matches errors that mean an empty queue (`:exhausted`, `queue.Empty`, `no more messages`), but not `no such host` or `empty reply from
- * server`.
- */
-const EMPTY_QUEUE_ERROR =
-  /empty(?!\s(?:reply|response|body))|\bno[-_ ]?(?:such[-_ ]?)?(?:more|messages?|elements?|items?|jobs?|tasks?|values?)|^\W*(?:(?:exhausted|drained|nothing (?:to|in|there))\b|(?:nothing|none|nil|null|redis: nil)\W*$)/i
+/** The words of errors such as `:exhausted`, `queue.Empty`, `no more messages` and `java.util.NoSuchElementException`. */
+const EMPTY_QUEUE_PHRASE =
+  /\b(?:empty|exhausted|drained|nothing|none|nil|null|no (?:such |more )?(?:message|element|item|job|task|value)s?|no more$)\b/
+const OTHER_WORDS =
+  /\b(?:the|a|an|is|was|are|to|in|on|from|there|left|found|available|ready|queue|dequeue|deque|pop|take|get|list|error|exception|java|util|redis|n\d+)\b/g
 
-/** Whether a dequeue returned nothing or failed because the queue was empty. Other failures, such as a lost connection, do not count. */
-function foundQueueEmpty({ outcome, completion }: HistoryOperation): boolean {
-  const error = completion?.error?.trim() ?? ''
-  if (outcome === 'fail') return error === '' || EMPTY_QUEUE_ERROR.test(error)
-  return outcome === 'ok' && completion?.value == null
+/** Whether a dequeue returned nothing or failed because the queue was empty. */
+export function foundQueueEmpty({ outcome, completion }: HistoryOperation): boolean {
+  return outcome === 'fail' ? saysQueueIsEmpty(completion?.error ?? '') : outcome === 'ok' && completion?.value == null
+}
+
+/** An error with any other word may be about something else, as `connection pool is empty` is. */
+function saysQueueIsEmpty(error: string): boolean {
+  const words = error
+    .replace(/([a-z])([A-Z])/g, '$1 $2')
+    .toLowerCase()
+    .replace(/[^\p{L}\d]+/gu, ' ')
+    .trim()
+  return words === '' || (EMPTY_QUEUE_PHRASE.test(words) && words.replace(EMPTY_QUEUE_PHRASE, '').replace(OTHER_WORDS, '').trim() === '')
 }
 
 /** Returns how many dequeues can be matched with a distinct enqueue that was invoked before they completed. */

@@ -1,10 +1,12 @@
 import type { HistoryEvent } from '../../history/event-types.ts'
+import { groupBy } from '../../util/group-by.ts'
 import type { Checker, Verdict } from '../checker.ts'
 import { formatPercentOf } from '../explain/value-format.ts'
 import { describeClientAndTime } from '../explain/violation-phrases.ts'
 import { dataOperations, describeOtherKeys, formatElementList, witnessOf } from '../operation-helpers.ts'
 import { withLeftOut, withNotes } from '../scope.ts'
 import {
+  describeBlindRemovals,
   describeUnexpectedElements,
   SET_OPERATIONS,
   type SetAddition,
@@ -26,6 +28,8 @@ interface SetOutcome {
   readonly last: SetRead | null
   readonly acknowledged: number
   readonly lost: readonly SetAddition[]
+  /** The missing elements that a blind put may have dropped. */
+  readonly dropped: readonly string[]
   readonly unexpected: readonly string[]
   /** The elements that the final read lacks, and whose add was acknowledged only after that read began. */
   readonly late: readonly string[]
@@ -63,6 +67,7 @@ function checkSet(history: readonly HistoryEvent[]): Verdict {
   const why = `the last read shows every acknowledged element, ${all.present} in all${recovered}`
   const late = outcomes.flatMap((outcome) => outcome.late)
   const leftOut = late.length === 0 ? [] : [`no read followed the add of ${formatElementList(late)}`]
+  leftOut.push(...describeBlindRemovals(outcomes.flatMap(({ dropped }) => dropped)))
   const notes = describeOtherKeys(
     operations,
     outcomes.map(({ collection }) => collection),
@@ -76,16 +81,18 @@ function outcomeOf(collection: SetHistory): SetOutcome {
   const last = reads.at(-1) ?? null
   const acknowledged = additions.filter(({ operation }) => operation.outcome === 'ok')
   if (collection.refused !== null || last === null)
-    return { collection, last: null, acknowledged: acknowledged.length, lost: [], unexpected: [], late: [], recovered: 0 }
+    return { collection, last: null, acknowledged: acknowledged.length, lost: [], dropped: [], unexpected: [], late: [], recovered: 0 }
   const { elements, operation: read } = last
   const missing = acknowledged.filter(({ element, operation }) => operation.end < read.begin && !elements.has(element))
+  const byRemoval = groupBy(missing, (addition) => collection.removalOf(addition, read.end))
   const attempted = new Set(additions.filter(({ operation }) => operation.begin < read.end).map(({ element }) => element))
   const acknowledgedElements = new Set(acknowledged.map(({ element }) => element))
   return {
     collection,
     last,
     acknowledged: acknowledged.length,
-    lost: missing.filter((addition) => !collection.mayBeRemoved(addition, read.end)),
+    lost: byRemoval.get('none') ?? [],
+    dropped: (byRemoval.get('blind') ?? []).map(({ element }) => element),
     unexpected: [...elements].filter((element) => !attempted.has(element)),
     late: acknowledged.flatMap(({ element, operation }) => (operation.end > read.begin && !elements.has(element) ? [element] : [])),
     recovered: [...elements].filter((element) => attempted.has(element) && !acknowledgedElements.has(element)).length,

@@ -9,7 +9,9 @@ import { describeClientAndTime } from '../explain/violation-phrases.ts'
 import { dataOperations, describeOtherKeys, formatElementList, witnessOf } from '../operation-helpers.ts'
 import { withLeftOut, withNotes } from '../scope.ts'
 import {
+  describeBlindRemovals,
   describeUnexpectedElements,
+  type Removal,
   SET_OPERATIONS,
   type SetAddition,
   type SetHistory,
@@ -57,31 +59,39 @@ function checkSetFull(history: readonly HistoryEvent[]): Verdict {
   const sets = candidates.filter(({ refused }) => refused === null)
   const all: ElementTimeline[] = []
   const lost: { readonly collection: SetHistory; readonly element: ElementTimeline; readonly since: HistoryOperation }[] = []
+  const dropped: string[] = []
+  const unread: string[] = []
   for (const set of sets) {
     const unexpected = findImpossibleRead(set)
     if (unexpected !== null)
       return { verdict: 'invalid', why: withKeyPrefix(set, unexpected.why), witness: witnessOf([unexpected.read]), ...counts }
     const elements = buildTimelines(set)
     all.push(...elements)
+    if (set.reads.length > 0) unread.push(...elements.filter(isUnread).map(({ name }) => name))
     for (const element of elements) {
-      const since = lostSince(set, element)
+      const since = lostSince(set, element, ['none'])
       if (since !== null) lost.push({ collection: set, element, since })
+      else if (lostSince(set, element, ['none', 'blind']) !== null) dropped.push(element.name)
     }
   }
   const [first] = lost
   if (first !== undefined) {
-    const { lastPresent, lastAbsent } = first.element
+    const { firstPresent, lastPresent, lastAbsent } = first.element
     const names = formatElementList(lost.map(({ element }) => element.name))
     const rate = `${lost.length} of ${all.length} elements lost, ${formatPercentOf(lost.length, all.length)}`
     const why = withKeyPrefix(
       first.collection,
       `${names} ${lost.length === 1 ? 'was' : 'were'} present, and then permanently lost; ${rate}`,
     )
-    const witness = witnessOf([first.since, lastPresent, lastAbsent])
+    const witness = witnessOf([
+      first.since,
+      first.since.outcome === 'ok' && first.since.end < (lastAbsent?.begin ?? 0) ? lastPresent : firstPresent,
+      lastAbsent,
+    ])
     return { verdict: 'invalid', why, witness, missed: true, ...counts }
   }
   const stable = all.filter(isStable)
-  if (stable.length === 0)
+  if (stable.length === 0 && !all.some(({ removed }) => removed))
     return {
       verdict: 'unknown',
       why: 'nothing can be checked, because no element was read after it was known to be in the set',
@@ -90,9 +100,19 @@ function checkSetFull(history: readonly HistoryEvent[]): Verdict {
     }
   const verdict: Verdict = { verdict: 'valid', why: summary(all, stable), witness: [], rows: latencyRows(stable), ...counts }
   return withNotes(
-    withLeftOut(verdict, candidates.flatMap(whyUnjudged).slice(0, REPORTED_SETS)),
+    withLeftOut(verdict, [
+      ...candidates.flatMap(whyUnjudged).slice(0, REPORTED_SETS),
+      ...describeBlindRemovals(dropped),
+      ...(unread.length === 0 ? [] : [`no read followed the add of ${formatElementList(unread)}`]),
+    ]),
     describeOtherKeys(operations, candidates, 'set'),
   )
+}
+
+/** Whether the element was acknowledged, and no read has shown it or begun since. */
+function isUnread(element: ElementTimeline): boolean {
+  const lastBegin = element.lastAbsent?.begin ?? -1
+  return !isStable(element) && element.additions.some(({ operation }) => operation.outcome === 'ok' && operation.end > lastBegin)
 }
 
 function whyUnjudged(set: SetHistory): string[] {
@@ -151,7 +171,7 @@ export function buildTimelines(set: SetHistory): ElementTimeline[] {
   for (const element of elements.values()) {
     const { lastAbsent, known } = element
     if (lastAbsent === null || lastAbsent.begin < known) continue
-    element.removed = element.additions.some((addition) => set.mayBeRemoved(addition, lastAbsent.end))
+    element.removed = element.additions.some((addition) => set.removalOf(addition, lastAbsent.end) !== 'none')
   }
   return [...elements.values()]
 }
@@ -166,9 +186,13 @@ function recordPresence(element: ElementTimeline | undefined, read: SetRead['ope
 }
 
 /** If the element is lost, returns the add that the last read without the element should have reflected. Otherwise null. */
-function lostSince(set: SetHistory, { additions, firstPresent, lastPresent, lastAbsent }: ElementTimeline): HistoryOperation | null {
+function lostSince(
+  set: SetHistory,
+  { additions, firstPresent, lastPresent, lastAbsent }: ElementTimeline,
+  unremoved: readonly Removal[],
+): HistoryOperation | null {
   if (lastAbsent === null || lastAbsent.begin < (lastPresent?.begin ?? -1)) return null
-  const isPermanent = (addition: SetAddition) => !set.mayBeRemoved(addition, lastAbsent.end)
+  const isPermanent = (addition: SetAddition) => unremoved.includes(set.removalOf(addition, lastAbsent.end))
   const acknowledged = additions.find((addition) => addition.operation.end < lastAbsent.begin && isPermanent(addition))
   if (acknowledged !== undefined) return acknowledged.operation
   // If the element was added more than once, the first read that returned it may have seen any of those adds. The element therefore counts

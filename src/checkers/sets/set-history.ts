@@ -4,7 +4,7 @@
  */
 import type { HistoryOperation } from '../../history/operation-pairing.ts'
 import { groupBy } from '../../util/group-by.ts'
-import { nameOfOperation } from '../explain/value-format.ts'
+import { clientNameOf, nameOfOperation } from '../explain/value-format.ts'
 import { elementOf, elementsOf, formatElementList, textsOf, valueTextOf } from '../operation-helpers.ts'
 import { searchAncestors, type VersionGraph, versionGraphs } from '../versions/version-graph.ts'
 
@@ -20,14 +20,17 @@ export interface SetRead {
   readonly repeated: ReadonlyMap<string, number>
 }
 
+/** `blind` is a put that may have dropped the element without knowing of it, which would be a lost update. */
+export type Removal = 'none' | 'blind' | 'deliberate'
+
 export interface SetHistory {
   /** The set's key; empty if the history has no keys. */
   readonly key: string
   readonly additions: readonly SetAddition[]
   /** Successful reads, in invocation order. */
   readonly reads: readonly SetRead[]
-  /** Whether a write invoked before position `before` may have seen this addition and removed its element. */
-  mayBeRemoved(addition: SetAddition, before?: number): boolean
+  /** Tells whether a write invoked before position `before` may have seen this addition and removed its element. */
+  removalOf(addition: SetAddition, before: number): Removal
   /** The reason why this key cannot be interpreted as a set, or null. */
   readonly refused: string | null
 }
@@ -52,7 +55,7 @@ function fromAddAndRead(operations: readonly HistoryOperation[]): SetHistory {
     reads: operations.flatMap((operation) =>
       operation.f === 'read' && operation.outcome === 'ok' ? [readOf(operation, [elementsOf(operation)], false)] : [],
     ),
-    mayBeRemoved: () => false,
+    removalOf: () => 'none',
     refused: null,
   }
 }
@@ -68,7 +71,7 @@ function fromTextValues(key: string, operations: readonly HistoryOperation[], gr
         ? [readOf(operation, textsOf(operation.completion?.value).map(splitElements), hasSiblings)]
         : [],
     ),
-    mayBeRemoved: removalTest(writes, graph),
+    removalOf: removalTest(operations, writes, graph),
     refused: findJoinedElements(writes),
   }
 }
@@ -89,7 +92,11 @@ function findJoinedElements(writes: readonly HistoryOperation[]): string | null 
  * Builds a test of whether a later write may have removed an added element. The test starts at the writes just after the add, which are the
  * likeliest to have done so.
  */
-function removalTest(writes: readonly HistoryOperation[], graph: VersionGraph | undefined): SetHistory['mayBeRemoved'] {
+function removalTest(
+  operations: readonly HistoryOperation[],
+  writes: readonly HistoryOperation[],
+  graph: VersionGraph | undefined,
+): SetHistory['removalOf'] {
   const replacing: { readonly operation: HistoryOperation; readonly kept: ReadonlySet<string> }[] = []
   const next = new Map<HistoryOperation, number>()
   for (const operation of writes) {
@@ -97,15 +104,50 @@ function removalTest(writes: readonly HistoryOperation[], graph: VersionGraph | 
     if (kept !== null) replacing.push({ operation, kept })
     next.set(operation, replacing.length)
   }
-  return ({ element, operation }, before = Number.POSITIVE_INFINITY) => {
+  const hasVersions = (graph?.versions.size ?? 0) > 0
+  const lastKnown = hasVersions ? new Map() : lastKnownValues(operations)
+  const removalBy = (write: HistoryOperation, element: string): Removal => {
+    if (write.f === 'cas') return splitElements(expectedText(write)).includes(element) ? 'deliberate' : 'none'
+    const isKnown = (text: string | null): boolean => splitElements(text).includes(element)
+    return hasVersions || write.f === 'del' || lastKnown.get(write)?.some(isKnown) === true ? 'deliberate' : 'blind'
+  }
+  return ({ element, operation }, before) => {
     const from = next.get(operation) ?? 0
-    for (let step = 0; step < replacing.length; step++) {
+    let removal: Removal = 'none'
+    for (let step = 0; step < replacing.length && removal !== 'deliberate'; step++) {
       const other = replacing[(from + step) % replacing.length]
       if (other === undefined || other.operation === operation || other.operation.begin > before || other.kept.has(element)) continue
-      if (mayFollow(graph, other.operation, operation)) return true
+      const by = mayFollow(graph, other.operation, operation) ? removalBy(other.operation, element) : 'none'
+      if (by !== 'none') removal = by
     }
-    return false
+    return removal
   }
+}
+
+/** Returns for each operation the values that its client had last read or written. */
+function lastKnownValues(operations: readonly HistoryOperation[]): Map<HistoryOperation, readonly (string | null)[]> {
+  const byClient = new Map<string, readonly (string | null)[]>()
+  const known = new Map<HistoryOperation, readonly (string | null)[]>()
+  for (const operation of operations) {
+    const { f, outcome, invoke, completion } = operation
+    const client = clientNameOf(invoke)
+    const before = byClient.get(client) ?? []
+    known.set(operation, before)
+    if (outcome !== 'ok') continue
+    if (f === 'append') byClient.set(client, [before.join(' ').concat(' ', writtenText(operation) ?? '')])
+    else byClient.set(client, f === 'get' ? textsOf(completion?.value) : [writtenText(operation)])
+  }
+  return known
+}
+
+function expectedText({ invoke }: HistoryOperation): string | null {
+  return valueTextOf(Array.isArray(invoke.value) ? invoke.value[0] : null)
+}
+
+/** Returns a clause for `withLeftOut` on the missing elements that a blind put may have dropped. */
+export function describeBlindRemovals(elements: readonly string[]): string[] {
+  const why = 'a put that had not read it replaced the set, so it may be removed or lost. Change the set with cas or append'
+  return elements.length === 0 ? [] : [`${formatElementList([...new Set(elements)])} is missing, but ${why}`]
 }
 
 export function describeUnexpectedElements({ additions }: SetHistory, elements: readonly string[]): string {

@@ -8,6 +8,8 @@ import { plural } from '../../util/plural.ts'
 import type { Verdict } from '../checker.ts'
 import { evidenceOf } from '../evidence.ts'
 import { NONE } from '../int-column.ts'
+import { valid } from '../judgement.ts'
+import { nothingJudged } from '../scope.ts'
 import {
   ANOMALIES_BY_SEVERITY,
   ASSUMPTIONS,
@@ -24,7 +26,9 @@ import { type Finding, Findings } from './findings.ts'
 import { findCycles } from './graph/cycle-search.ts'
 import { addDataEdges, addProcessEdges, addRealTimeEdges, type VersionOrder } from './graph/dependencies.ts'
 import { Digraph } from './graph/digraph.ts'
+import { countUnorderedKeys, describeHiddenOrder } from './hidden-order.ts'
 import { inferListOrder } from './list-order.ts'
+import { findPartialViews } from './partial-views.ts'
 import { findReadAnomalies } from './read-anomalies.ts'
 import { inferRegisterOrder, TooManyVersionPairs } from './register-order.ts'
 import { TableBuilder } from './table-builder.ts'
@@ -40,6 +44,8 @@ interface OrderCheck {
   readonly assumptions: readonly Assumption[]
   /** Why the check is incomplete; null if it is complete. */
   readonly gaveUp: string | null
+  /** Absent if the order could not be inferred. */
+  readonly order?: VersionOrder
 }
 
 /** Throws UnknownCheckOption, or BadHistory with the 1-based position of a malformed event or a repeated write. */
@@ -56,12 +62,12 @@ export function checkTable(table: TransactionTable, options: TransactionCheckOpt
   const models = options.models.length === 0 ? [DEFAULT_CONSISTENCY_MODEL] : options.models
   const direct = new Findings(forbiddenBy(models))
   findReadAnomalies(table, direct)
-  if (options.allowsUnwrittenValues) direct.byType.delete('garbage-read')
+  if (options.isAsElle === true && table.kind === 'rw-register') direct.byType.delete('garbage-read')
   const deadlineMs = performance.now() + options.limits.timeMs
   const ordered =
     table.kind === 'list-append'
-      ? checkLists(table, direct.forbidden, deadlineMs)
-      : checkRegisters(table, models, options.assume, deadlineMs)
+      ? checkLists(table, new Findings(direct.forbidden, options.isAsElle), deadlineMs)
+      : checkRegisters(table, models, options, deadlineMs)
 
   const anomalies: Record<string, Anomaly[]> = {}
   for (const type of ANOMALIES_BY_SEVERITY) {
@@ -78,22 +84,23 @@ export function checkTable(table: TransactionTable, options: TransactionCheckOpt
   return { verdict, anomalyTypes: Object.keys(anomalies).sort(), anomalies, ...ruledOut }
 }
 
-function checkLists(table: TransactionTable, forbidden: ReadonlySet<string>, deadlineMs: number): OrderCheck {
-  const findings = new Findings(forbidden)
-  return { findings, assumptions: [], gaveUp: checkCycles(table, inferListOrder(table, findings), findings, deadlineMs) }
+function checkLists(table: TransactionTable, findings: Findings, deadlineMs: number): OrderCheck {
+  const order = inferListOrder(table, findings)
+  return { findings, assumptions: [], order, gaveUp: checkCycles(table, order, findings, deadlineMs) }
 }
 
 /** Without `assume`, uses what the models justify, and explains a violation with as few of those assumptions as possible. */
 function checkRegisters(
   table: TransactionTable,
   models: readonly string[],
-  assume: readonly string[] | undefined,
+  { assume, isAsElle }: TransactionCheckOptions,
   deadlineMs: number,
 ): OrderCheck {
   const checkWith = (assumptions: readonly Assumption[]): OrderCheck => {
-    const findings = new Findings(forbiddenBy(models))
+    const findings = new Findings(forbiddenBy(models), isAsElle)
     try {
-      return { findings, assumptions, gaveUp: checkCycles(table, inferRegisterOrder(table, assumptions, findings), findings, deadlineMs) }
+      const order = inferRegisterOrder(table, assumptions, findings)
+      return { findings, assumptions, order, gaveUp: checkCycles(table, order, findings, deadlineMs) }
     } catch (error) {
       if (error instanceof TooManyVersionPairs) return { findings, assumptions, gaveUp: error.message }
       throw error
@@ -120,6 +127,7 @@ export function dependencyGraph(table: TransactionTable, order: VersionOrder, fo
 
 /** Adds the forbidden cycles to `findings`. Returns why the search is incomplete, or null. */
 function checkCycles(table: TransactionTable, order: VersionOrder, findings: Findings, deadlineMs: number): string | null {
+  if (!findings.isAsElle) findPartialViews(table, order, findings)
   const { cycles, isComplete } = findCycles(dependencyGraph(table, order, findings.forbidden), findings.forbidden, deadlineMs)
   for (const { type, hops } of cycles) findings.add(type, () => explainCycle(table, order, type, hops))
   return isComplete
@@ -130,10 +138,10 @@ function checkCycles(table: TransactionTable, order: VersionOrder, findings: Fin
 function toAnomaly(
   table: TransactionTable,
   type: string,
-  { transactions, conflictingReads: _, ...finding }: Finding,
+  { transactions, orderShownBy = [], conflictingReads: _, ...finding }: Finding,
   eventOf: EventSource,
 ): Anomaly {
-  const events = [...new Set(transactions)].flatMap((one) => [
+  const events = [...new Set([...transactions, ...orderShownBy])].flatMap((one) => [
     { at: table.beginOf(one), event: eventOf(one, true) },
     ...(table.completionPosition.get(one) === NONE ? [] : [{ at: table.endOf(one), event: eventOf(one, false) }]),
   ])
@@ -159,6 +167,13 @@ function verdictOf(table: TransactionTable, models: readonly string[], anomalies
   const committed = countOf(OK)
   const gaveUp = committed === 0 ? 'no transaction committed, so there is nothing to check' : ordered.gaveUp
   if (gaveUp !== null) return { verdict: 'unknown', why: gaveUp, witness: [], ...counts }
+  if (!ordered.findings.isAsElle && !hasCommittedRead(table))
+    return { ...nothingJudged('no read was answered, so no write could be checked'), ...counts }
   const why = `${plural(committed, 'committed transaction')}, and no anomaly that ${models.join(' or ')} forbids${assuming}`
-  return { verdict: 'valid', why, witness: [], ...counts }
+  return { ...valid(why, ordered.order && describeHiddenOrder(countUnorderedKeys(table, ordered.order))), ...counts }
+}
+
+export function hasCommittedRead(table: TransactionTable): boolean {
+  for (let step = 0; step < table.role.length; step++) if (table.isCommittedRead(step)) return true
+  return false
 }

@@ -5,7 +5,7 @@ import { everydayNameOf } from './consistency-models.ts'
 import type { Finding } from './findings.ts'
 import type { Hop } from './graph/cycle-search.ts'
 import { predicateEdgeOf, type VersionOrder } from './graph/dependencies.ts'
-import { PROCESS, REALTIME, WR, WW } from './graph/digraph.ts'
+import { PROCESS, REALTIME, RW, WR, WW } from './graph/digraph.ts'
 import type { TransactionTable } from './transaction-table.ts'
 import { keyText, nameOf, readClause, resultText, stepsOf, stepText, valueText, wroteVerb } from './transaction-text.ts'
 
@@ -18,9 +18,18 @@ export function explainCycle(table: TransactionTable, order: VersionOrder, anoma
     steps: stepsOf(table, from).map((step) => stepText(table, step)),
   }))
   const edges = hops.map((hop) => explainHop(table, order, hop))
+  const orderEdges = hops.map((hop) => orderEdgeOf(table, order, hop)).filter((edge) => edge !== NONE)
+  const lost = orderEdges.map((edge) => order.graph.to.get(edge)).find((version) => (order.lossOf?.(version) ?? NONE) !== NONE) ?? NONE
+  const laterRead = lost === NONE ? [] : [table.transactionOf.get(order.lossOf?.(lost) ?? NONE)]
+  const loss = laterRead.map((reader) => {
+    const append = `${nameOf(table, table.writerOf(lost))}'s append of ${valueText(table, lost)} to key ${keyText(table, lost)}`
+    return `${append} may be lost: no read contains it, although ${nameOf(table, reader)} began after its commit. Then `
+  })
+  const orderers = hops.flatMap((hop) => (hop.kind === WW || table.kind === 'rw-register' ? proofOfHop(table, order, hop) : []))
   return {
-    explanation: `each of these transactions must come before the next, so no order fits: ${formatCyclePath(edges)}`,
+    explanation: `${loss.join('')}each of these transactions must come before the next, so no order fits: ${formatCyclePath(edges)}`,
     transactions: hops.map(({ from }) => from),
+    orderShownBy: [...orderers, ...laterRead],
     ...(hops.some(({ kind, label }) => predicateEdgeOf(table, order, kind, label) !== undefined) && { isPhantom: true }),
     cycle: { anomaly, everydayName: everydayNameOf(anomaly), transactions, edges },
   }
@@ -31,6 +40,19 @@ export function formatCyclePath(edges: DependencyCycle['edges']): string {
   const path = edges.slice(0, MAX_NAMED_TRANSACTIONS).map(({ from, kind }) => `${from} -${kind}-> `)
   const rest = edges.length > path.length ? `${edges.length - path.length} more -> ` : ''
   return `${path.join('')}${rest}${edges[0]?.from}`
+}
+
+/** Returns the edge between two versions that a ww or rw hop rests on, or NONE. */
+function orderEdgeOf(table: TransactionTable, order: VersionOrder, { kind, label, to }: Hop): number {
+  if ((kind !== WW && kind !== RW) || predicateEdgeOf(table, order, kind, label) !== undefined) return NONE
+  let edge = order.graph.firstEdge(kind === WW ? label : table.version.get(label))
+  while (edge !== NONE && order.installerOf(order.graph.to.get(edge)) !== to) edge = order.graph.nextEdge(edge)
+  return edge
+}
+
+function proofOfHop(table: TransactionTable, order: VersionOrder, hop: Hop): readonly number[] {
+  const edge = orderEdgeOf(table, order, hop)
+  return edge === NONE ? [] : (order.proofOf?.(edge) ?? [])
 }
 
 function explainHop(table: TransactionTable, order: VersionOrder, hop: Hop): DependencyCycle['edges'][number] {
@@ -45,8 +67,7 @@ function explainHop(table: TransactionTable, order: VersionOrder, hop: Hop): Dep
   const [key, wrote] = [keyText(table, version), wroteVerb(table)]
   const written = `${from} ${wrote} ${valueText(table, version)} to key ${key}`
   if (hop.kind === WR) return { from, to, kind: 'wr', key, explanation: `${written}, and ${to} read it as ${resultText(table, hop.label)}` }
-  let edge = order.graph.firstEdge(version)
-  while (edge !== NONE && order.installerOf(order.graph.to.get(edge)) !== hop.to) edge = order.graph.nextEdge(edge)
+  const edge = orderEdgeOf(table, order, hop)
   const later = valueText(table, order.graph.to.get(edge))
   if (hop.kind === WW)
     return { from, to, kind: 'ww', key, explanation: `${written}, and ${to} ${wrote} ${later} after it: ${order.reasonFor(edge)}` }

@@ -5,6 +5,8 @@ export const MAX_EXAMPLES = 3
 export interface Finding {
   readonly explanation: string
   readonly transactions: readonly number[]
+  /** The further transactions that a witness needs, because they show the order of a cycle's versions. */
+  readonly orderShownBy?: readonly number[]
   readonly cycle?: DependencyCycle
   /** Set for a cycle with an edge of a predicate read. */
   readonly isPhantom?: true
@@ -17,7 +19,11 @@ export class Findings {
   readonly forbidden: ReadonlySet<string>
   readonly byType = new Map<string, Finding[]>()
 
-  constructor(forbidden: ReadonlySet<string>) {
+  /** Whether to find only what Elle finds. */
+  readonly isAsElle: boolean
+
+  constructor(forbidden: ReadonlySet<string>, isAsElle = false) {
+    this.isAsElle = isAsElle
     this.forbidden = forbidden
   }
 

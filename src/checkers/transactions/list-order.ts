@@ -20,6 +20,7 @@ export function inferListOrder(table: TransactionTable, findings: Findings): Ver
   for (const step of reads) {
     const elements = versions.elementsOf(table.list.get(step))
     checkElements(table, report, step, elements, seenBy)
+    if (!findings.isAsElle) for (const version of elements) checkEarlierAppend(table, report, step, version, seenBy)
     const key = versions.keyOf.get(table.version.get(step))
     if (elements.length <= longestLength.get(key)) continue
     longestRead.set(key, step)
@@ -29,11 +30,14 @@ export function inferListOrder(table: TransactionTable, findings: Findings): Ver
   for (const step of reads)
     if (longestOf(table.version.get(step)) !== step) reportDivergence(table, report, step, longestOf(table.version.get(step)))
 
+  // Where a read may show a write that is never committed, it does not prove that the writer was.
+  const allowsDirtyReads = !findings.forbidden.has('G1a') && !findings.isAsElle
   const graph = new Digraph(count)
   const lastKnown = new IntColumn()
   for (let key = 0; key < versions.keys.length; key++) {
     let previous = versions.initialVersion.get(key)
     for (const version of new Set(versions.elementsOf(table.list.get(longestRead.get(key))))) {
+      if (allowsDirtyReads && table.outcome.get(table.writerOf(version)) !== OK) continue
       graph.addEdge(previous, version, WW)
       previous = version
     }
@@ -47,12 +51,25 @@ export function inferListOrder(table: TransactionTable, findings: Findings): Ver
     graph,
     countsRead: (step) => table.isCommittedRead(step),
     installerOf: (version) => table.liveWriterOf(version),
+    proofOf: (edge) => (longestOf(graph.to.get(edge)) === NONE ? [] : [table.transactionOf.get(longestOf(graph.to.get(edge)))]),
+    longestReadOf: longestOf,
+    lossOf: (version) => (seenBy.get(version) === NONE ? laterReadOf(table, version) : NONE),
     reasonFor(edge) {
       const later = graph.to.get(edge)
       if (seenBy.get(later) === NONE) return `no read contains ${valueText(table, later)}`
       return `${nameOf(table, table.transactionOf.get(longestOf(later)))} read them in that order`
     },
   }
+}
+
+function laterReadOf(table: TransactionTable, version: number): number {
+  const { keyOf } = table.versions
+  const writer = table.writerOf(version)
+  for (let step = table.role.length - 1; step >= 0 && table.outcome.get(writer) === OK; step--) {
+    const isOfKey = table.isCommittedRead(step) && keyOf.get(table.version.get(step)) === keyOf.get(version)
+    if (isOfKey && table.beginOf(table.transactionOf.get(step)) > table.endOf(writer)) return step
+  }
+  return NONE
 }
 
 /** Returns one read of each list that is no prefix of another. The other reads contain no further elements or orders. */
@@ -88,6 +105,17 @@ function checkElements(table: TransactionTable, report: ReadReporter, step: numb
     report('dirty-update', step, [failed, writer], rest)
     aborted = NONE
   }
+}
+
+/** A list that has an element has the earlier appends of its transaction too. */
+function checkEarlierAppend(table: TransactionTable, report: ReadReporter, step: number, version: number, seenBy: IntColumn): void {
+  let earlier = table.previousStep.get(table.versions.writeStep.get(version))
+  while (table.role.get(earlier) === READ) earlier = table.previousStep.get(earlier)
+  if (earlier === NONE || seenBy.get(table.version.get(earlier)) === step) return
+  const writer = table.writerOf(version)
+  const rest = (): string =>
+    `without ${resultText(table, earlier)}, which ${nameOf(table, writer)} appended before ${valueText(table, version)}`
+  report('incompatible-order', step, [writer], rest)
 }
 
 /** Returns the version that the writer of `version` appended to the same key next, or NONE. */

@@ -26,27 +26,31 @@ const SOURCES: Readonly<Record<Assumption, (table: TransactionTable, precedes: P
 
 /** An assumption that contradicts the order so far is reported as `cyclic-versions` and left out. Throws TooManyVersionPairs. */
 export function inferRegisterOrder(table: TransactionTable, assumptions: readonly Assumption[], findings: Findings): VersionOrder {
+  // Where reads must repeat, a later read of another write is an anomaly by itself.
+  const showsWriter = !findings.forbidden.has('internal') && !findings.isAsElle
   const accepted: Assumption[] = []
   for (const assumption of assumptions) {
-    const order = new RegisterOrder(table, [...accepted, assumption])
+    const order = new RegisterOrder(table, [...accepted, assumption], showsWriter)
     const cycle = order.findCycle()
     if (cycle === null && assumption === assumptions.at(-1)) return order
     if (cycle === null) accepted.push(assumption)
     else findings.add('cyclic-versions', () => order.describeCycle(cycle))
   }
-  return new RegisterOrder(table, accepted)
+  return new RegisterOrder(table, accepted, showsWriter)
 }
 
 class RegisterOrder implements VersionOrder {
   /** Each edge's label is the index of its assumption, or NONE for an edge from the initial version. */
   readonly graph: Digraph
+  readonly showsWriter: boolean
   readonly #table: TransactionTable
   readonly #assumptions: readonly Assumption[]
   /** By edge: the two steps that show it. */
   readonly #earlier = new IntColumn()
   readonly #later = new IntColumn()
 
-  constructor(table: TransactionTable, assumptions: readonly Assumption[]) {
+  constructor(table: TransactionTable, assumptions: readonly Assumption[], showsWriter: boolean) {
+    this.showsWriter = showsWriter
     const { versions } = table
     this.#table = table
     this.#assumptions = assumptions
@@ -83,6 +87,10 @@ class RegisterOrder implements VersionOrder {
     return `${first} ${did} and ${link}, which ${thenDid} (${assumption})`
   }
 
+  proofOf(edge: number): number[] {
+    return [this.#earlier.get(edge), this.#later.get(edge)].flatMap((step) => (step === NONE ? [] : [this.#table.transactionOf.get(step)]))
+  }
+
   findCycle(): number[] | null {
     const component = this.graph.components(ALL_KINDS)
     for (let edge = this.graph.edges - 1; edge >= 0; edge--)
@@ -96,10 +104,9 @@ class RegisterOrder implements VersionOrder {
       .slice(0, MAX_EXPLAINED_PAIRS)
       .map((edge) => `${valueText(table, from.get(edge))} precedes ${valueText(table, to.get(edge))}, because ${this.reasonFor(edge)}`)
     if (edges.length > clauses.length) clauses.push(`${edges.length - clauses.length} more such pairs close the cycle`)
-    const steps = edges.flatMap((edge) => [this.#earlier.get(edge), this.#later.get(edge)]).filter((step) => step !== NONE)
     return {
       explanation: `the values of key ${keyText(table, from.get(edges[0] ?? NONE))} cannot be put in any consistent order: ${clauses.join('; ')}`,
-      transactions: steps.map((step) => table.transactionOf.get(step)),
+      transactions: edges.flatMap((edge) => this.proofOf(edge)),
     }
   }
 

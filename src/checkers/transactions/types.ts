@@ -13,8 +13,8 @@ export interface TransactionCheckOptions {
    * models justify are used.
    */
   readonly assume?: readonly string[]
-  /** Lets a read of a register value that nobody wrote pass, as Elle does. */
-  readonly allowsUnwrittenValues?: boolean
+  /** Lets pass what Elle does: a register value that nobody wrote, a history without reads, and the anomalies in `partial-views.ts`. */
+  readonly isAsElle?: boolean
   readonly limits: CheckLimits
 }
 

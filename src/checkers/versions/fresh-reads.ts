@@ -11,9 +11,11 @@ import {
   type TitledViolation,
   titledViolation,
 } from '../explain/violation-phrases.ts'
-import { dataOperations, invalid, undecided, valid } from '../operation-helpers.ts'
+import { invalid, undecided, valid } from '../judgement.ts'
+import { dataOperations } from '../operation-helpers.ts'
 import { withLeftOut } from '../scope.ts'
 import { MissedVersions } from './missed-versions.ts'
+import { failedWritesOf, judgePhantoms } from './phantoms.ts'
 import {
   findAncestors,
   hasLineage,
@@ -44,7 +46,10 @@ function checkFreshReads(history: readonly HistoryEvent[]): Verdict {
   const { operations, counts } = dataOperations(history)
   if (!hasLineage(history))
     return { ...undecided('this check needs the version of each value, but the history records no versions'), ...counts }
-  const reads = [...versionGraphs(operations).values()].flatMap(judgeReads).sort((a, b) => a.read.operation.end - b.read.operation.end)
+  const graphs = [...versionGraphs(operations).values()]
+  const phantom = judgePhantoms(graphs, failedWritesOf(operations))
+  if (phantom.verdict === 'invalid') return { ...phantom, ...counts }
+  const reads = graphs.flatMap(judgeReads).sort((a, b) => a.read.operation.end - b.read.operation.end)
   if (reads.length === 0) return { ...undecided('no get followed an acknowledged write of its key'), ...counts }
   const evidence = evidenceOf(reads.map(({ read }) => displayTimeOf(read.operation)))
   for (const { graph, read, missed } of reads) {
@@ -55,7 +60,7 @@ function checkFreshReads(history: readonly HistoryEvent[]): Verdict {
     return { ...invalid(why, witness), kind, key: graph.key, ...counts, evidence }
   }
   const unclear = reads.filter(({ missed }) => missed === null).length
-  const leftOut = unclear === 0 ? [] : [`${plural(unclear, 'get')} returned an unanswered write, which may have replaced a missing one`]
+  const leftOut = unclear === 0 ? [] : [`${plural(unclear, 'get')} lacked a write that an unanswered one may have replaced`]
   const why = `${plural(reads.length - unclear, 'get')} followed an acknowledged write, and none missed it`
   return withLeftOut<Verdict>({ ...valid(why), ...counts, evidence }, leftOut)
 }

@@ -6,6 +6,7 @@
 import type { HistoryEvent } from '../../history/event-types.ts'
 import { isFinalRead } from '../../history/final-reads.ts'
 import type { HistoryOperation } from '../../history/operation-pairing.ts'
+import { plural } from '../../util/plural.ts'
 import type { Checker, CheckLimits, Verdict } from '../checker.ts'
 import { eventsOfOperations, formatCountAndPercent } from '../explain/value-format.ts'
 import {
@@ -15,10 +16,12 @@ import {
   type TitledViolation,
   titledViolation,
 } from '../explain/violation-phrases.ts'
+import { valid } from '../judgement.ts'
 import { linearizabilityChecker } from '../linearizability/checker.ts'
-import { clientOperations } from '../operation-helpers.ts'
+import { clientOperations, dataOperations } from '../operation-helpers.ts'
 import { type SessionStep, sessionStepsOf } from './client-session-replay.ts'
 import { MissedVersions } from './missed-versions.ts'
+import { failedWritesOf, judgePhantoms } from './phantoms.ts'
 import { checkByUniqueValues } from './session-order.ts'
 import { findAncestors, hasLineage, type VersionGraph, type VersionRead, versionGraphs } from './version-graph.ts'
 import { withLogIndexLineage } from './versions-from-log-index.ts'
@@ -42,6 +45,8 @@ interface GuaranteeCount {
 export interface SessionReport {
   readonly counts: ReadonlyMap<Guarantee, Readonly<GuaranteeCount>>
   readonly breaches: readonly GuaranteeViolation[]
+  /** The reads that lack a version which a write of unknown ancestry may have superseded. */
+  readonly unclearReads: readonly HistoryOperation[]
 }
 
 /**
@@ -55,7 +60,11 @@ export const sessionsChecker: Checker = {
 }
 
 function checkSessions(history: readonly HistoryEvent[], limits: CheckLimits): Verdict {
-  if (hasLineage(history)) return checkWithLineage(history)
+  if (hasLineage(history)) {
+    const { operations, counts } = dataOperations(history)
+    const phantom = judgePhantoms(versionGraphs(operations).values(), failedWritesOf(operations))
+    return phantom.verdict === 'invalid' ? { ...phantom, ...counts } : checkWithLineage(history)
+  }
   const verdict = checkViaLinearizability(history, limits)
   const withLineage = verdict.verdict === 'valid' ? history : withLogIndexLineage(history)
   if (hasLineage(withLineage)) return checkWithLineage(withLineage)
@@ -77,7 +86,18 @@ function checkWithLineage(history: readonly HistoryEvent[]): Verdict {
   }
   if ([...report.counts.values()].every(({ judged }) => judged === 0))
     return { verdict: 'unknown', why: 'no client used a key again after reading or writing it', witness: [], ...counts }
-  return { verdict: 'valid', why: rates(() => true), witness: [], rows, ...counts }
+  if (!operations.some(({ f, outcome, completion }) => outcome === 'ok' && (f === 'append' || completion?.lineage?.seen !== undefined)))
+    return { verdict: 'unknown', why: 'no read was answered, so no write could be checked', witness: [], ...counts }
+  const { length } = report.unclearReads
+  const doubt = length === 0 ? undefined : `${plural(length, 'read')} lacked a version that only an unanswered write can have replaced`
+  return {
+    ...valid(
+      rates(() => true),
+      doubt,
+    ),
+    rows,
+    ...counts,
+  }
 }
 
 /** A linearizable history meets all session guarantees. */
@@ -92,9 +112,9 @@ function checkViaLinearizability(history: readonly HistoryEvent[], limits: Check
 export function sessionReportOf(operations: readonly HistoryOperation[]): SessionReport {
   const counts = new Map(GUARANTEES.map((guarantee): [Guarantee, GuaranteeCount] => [guarantee, { judged: 0, broken: 0 }]))
   const breaches: GuaranteeViolation[] = []
-  for (const graph of versionGraphs(operations).values()) new KeySessionChecker(graph, counts, breaches).check()
+  const unclearReads = [...versionGraphs(operations).values()].flatMap((graph) => new KeySessionChecker(graph, counts, breaches).check())
   breaches.sort((a, b) => GUARANTEES.indexOf(a.guarantee) - GUARANTEES.indexOf(b.guarantee))
-  return { counts, breaches }
+  return { counts, breaches, unclearReads }
 }
 
 /** Versions that a client had written or read before one of its writes. */
@@ -113,6 +133,7 @@ class KeySessionChecker {
   /** The versions that a read must also reflect if it returns a given write, by the write's name. */
   readonly #dependencies = new Map<string, readonly Dependency[]>()
   readonly #violatingWrites = new Set<string>()
+  readonly #unclearReads = new Set<HistoryOperation>()
 
   constructor(graph: VersionGraph, counts: ReadonlyMap<Guarantee, GuaranteeCount>, breaches: GuaranteeViolation[]) {
     this.#graph = graph
@@ -121,12 +142,14 @@ class KeySessionChecker {
     this.#missedVersions = new MissedVersions(graph)
   }
 
-  check(): void {
+  /** Returns the unclear reads. */
+  check(): HistoryOperation[] {
     for (const step of sessionStepsOf(this.#graph)) {
       if (step.kind === 'read') this.#checkRead(step)
       else this.#recordDependencies(step)
     }
     for (const read of [...this.#graph.reads, ...this.#graph.readToWrite]) this.#checkDependencies(read)
+    return [...this.#unclearReads]
   }
 
   #checkRead({ read, own, previous }: SessionStep & { readonly kind: 'read' }): void {
@@ -180,9 +203,11 @@ class KeySessionChecker {
     return this.#counts.get(guarantee) ?? { judged: 0, broken: 0 }
   }
 
-  /** Returns those of `names` that the read neither returns nor supersedes. Empty if it returns a version of unknown ancestry. */
+  /** Returns those of `names` that the read neither returns nor supersedes. */
   #missing(read: VersionRead, names: readonly string[]): string[] {
-    return this.#missedVersions.among(names, read) ?? []
+    const missed = this.#missedVersions.among(names, read)
+    if (missed === null) this.#unclearReads.add(read.operation)
+    return missed ?? []
   }
 
   #recordViolation(guarantee: Guarantee, name: string, read: VersionRead, related: readonly HistoryOperation[]): void {

@@ -8,8 +8,9 @@ import { groupBy } from '../../util/group-by.ts'
 import { plural } from '../../util/plural.ts'
 import type { Verdict } from '../checker.ts'
 import { clientNameOf } from '../explain/value-format.ts'
-import { describeRegisterValue, operationTimeFormatter, titledViolation } from '../explain/violation-phrases.ts'
-import { clientOperations, formatElementList, textsOf, undecided, valid, witnessOf } from '../operation-helpers.ts'
+import { describeRegisterValue, operationTimeFormatter, timeOf, titledViolation } from '../explain/violation-phrases.ts'
+import { EXPLAINED, invalid, type Judgement, judgeEach, undecided, valid } from '../judgement.ts'
+import { clientOperations, formatElementList, textsOf, witnessOf } from '../operation-helpers.ts'
 
 /** Null is the absent key, which precedes every write. */
 type Value = string | null
@@ -39,13 +40,21 @@ export function checkByUniqueValues(history: readonly HistoryEvent[]): Verdict {
       unjudged.push(key)
       continue
     }
-    const edges = edgesOf(effective)
-    judged += edges.length
+    const writers = new Map(
+      effective.flatMap(observationsOf).flatMap(({ value, isWrite, operation }) => (isWrite ? [[value, operation]] : [])),
+    )
+    const applied = appliedOf(effective, writers)
+    const unwritten = judgeEach(applied.flatMap(observationsOf), (seen) => judgeOrigin(key, seen, writers, applied))
+    if (unwritten.verdict === 'invalid') return { ...unwritten, ...counts }
+    const edges = edgesOf(applied)
+    judged += edges.filter(({ from, to }) => from.operation !== to.operation).length
     const cycle = findCycle(edges.filter(({ from, to }) => from.value !== to.value))
-    if (cycle !== null) return { ...explain(key, cycle), ...counts }
+    if (cycle !== null) return { ...explain(key, cycle, writers, applied), ...counts }
   }
   const needs = 'Without version information, the check needs a key to have only get, put and cas, and each value to be written once'
   if (unjudged.length > 0) return { ...undecided(`these keys were not judged: ${formatElementList(unjudged)}. ${needs}`), ...counts }
+  if (!operations.some(({ f, outcome }) => outcome === 'ok' && f !== 'put'))
+    return { ...undecided('no read was answered, so no write could be checked'), ...counts }
   if (judged === 0) return { ...undecided('no client used a key again after reading or writing it'), ...counts }
   return { ...valid(`no client went back to an older value of a key, in ${plural(judged, 'step')}`), ...counts }
 }
@@ -61,23 +70,33 @@ function hasUniqueWrites(operations: readonly HistoryOperation[]): boolean {
   const isPlain = ({ f, invoke, completion }: HistoryOperation): boolean =>
     invoke.about === undefined && invoke.txn === undefined && (f === 'get' ? !Array.isArray(completion?.value) : f === 'put' || f === 'cas')
   if (!operations.every(isPlain)) return false
-  const observations = operations.flatMap(observationsOf)
-  const writes = observations.filter(({ isWrite }) => isWrite)
-  const written = new Set([null, ...writes.map(({ value }) => value)])
-  return (
-    written.size === writes.length + 1 && observations.every(({ value, operation }) => operation.outcome !== 'ok' || written.has(value))
-  )
+  const writes = operations.flatMap(observationsOf).filter(({ isWrite }) => isWrite)
+  return new Set([null, ...writes.map(({ value }) => value)]).size === writes.length + 1
 }
 
-/** An operation of unknown outcome may take effect after its client's later ones, so it precedes nothing. It counts if its value was read. */
+type Writers = ReadonlyMap<Value, HistoryOperation>
+
+/** Returns the answered operations, and the writes of unknown outcome whose value another of these has seen. */
+function appliedOf(operations: readonly HistoryOperation[], writers: Writers): HistoryOperation[] {
+  const applied = new Set(operations.filter(({ outcome }) => outcome === 'ok'))
+  for (const operation of applied) for (const { value } of observationsOf(operation)) applied.add(writers.get(value) ?? operation)
+  return operations.filter((operation) => applied.has(operation))
+}
+
+function judgeOrigin(key: string, { value, operation }: Observation, writers: Writers, applied: readonly HistoryOperation[]): Judgement {
+  const writer = writers.get(value)
+  if (value === null || (writer !== undefined && writer.begin < operation.end)) return EXPLAINED
+  const read = `${clientNameOf(operation.invoke)} read ${describeRegisterValue(value)} at ${timeOf(operation)}`
+  const { kind, why } = titledViolation('nobody', key, `${read}, but nobody had written it`)
+  return { ...invalid(why, [operation, ...(writer === undefined ? [] : [writer]), ...readersOf(operation, applied)]), kind, key }
+}
+
+/** An operation of unknown outcome may take effect after its client's later ones, so it precedes nothing. */
 function edgesOf(operations: readonly HistoryOperation[]): Edge[] {
-  const answered = operations.filter(({ outcome }) => outcome === 'ok')
-  const seen = new Set(answered.flatMap(observationsOf).map(({ value }) => value))
   const lastOf = new Map<string, Observation>()
   const edges: Edge[] = []
   for (const operation of operations) {
     const observations = observationsOf(operation)
-    if (!seen.has(observations.at(-1)?.value ?? null)) continue
     const client = clientNameOf(operation.invoke)
     let from = lastOf.get(client)
     for (const to of observations) {
@@ -131,7 +150,12 @@ function shortestCycleThrough(start: Value, leaving: ReadonlyMap<Value, readonly
   return cycle.reverse()
 }
 
-function explain(key: string, cycle: readonly Edge[]): Pick<Verdict, 'verdict' | 'kind' | 'why' | 'witness' | 'key'> {
+function explain(
+  key: string,
+  cycle: readonly Edge[],
+  writers: Writers,
+  all: readonly HistoryOperation[],
+): Pick<Verdict, 'verdict' | 'kind' | 'why' | 'witness' | 'key'> {
   const operations = cycle.flatMap(({ from, to }) => [from.operation, to.operation])
   const at = operationTimeFormatter(operations)
   const tell = ({ value, isWrite, operation }: Observation): string =>
@@ -144,5 +168,19 @@ function explain(key: string, cycle: readonly Edge[]): Pick<Verdict, 'verdict' |
   const violation = isOneClient
     ? titledViolation('older', key, steps)
     : titledViolation('order', key, `${steps}. No order of the writes fits`)
-  return { verdict: 'invalid', ...violation, witness: witnessOf([...new Set(operations)]), key }
+  const sources = operations.flatMap(observationsOf).map(({ value }) => writers.get(value))
+  const readers = operations.flatMap((operation) => readersOf(operation, all))
+  return { verdict: 'invalid', ...violation, witness: witnessOf([...operations, ...sources, ...readers]), key }
+}
+
+/** Returns the operations through which an answer shows that a write of unknown outcome took effect. */
+function readersOf(write: HistoryOperation, applied: readonly HistoryOperation[]): HistoryOperation[] {
+  const readers = new Set([write])
+  for (const operation of readers) {
+    if (operation.outcome === 'ok') break
+    const written = observationsOf(operation).at(-1)?.value
+    for (const other of applied) if (observationsOf(other).some(({ value, isWrite }) => !isWrite && value === written)) readers.add(other)
+  }
+  const all = [...readers]
+  return all.slice(1, all.findIndex(({ outcome }) => outcome === 'ok') + 1)
 }

@@ -27,7 +27,7 @@ export interface VersionGraph {
   readonly reads: readonly VersionRead[]
   /**
    * The reads that successful appends and resolves made internally before writing. The client implements both as a read followed by a
-   * write.
+   * write. A resolve that finds no siblings only reads.
    */
   readonly readToWrite: readonly VersionRead[]
   /** Writes for which the history does not say what they superseded, such as those still pending when it ends. */
@@ -68,7 +68,7 @@ export function versionGraphs(operations: readonly HistoryOperation[]): Map<stri
       else if (lineage.made !== undefined) {
         addVersion(graph.versions, lineage.made, operation, lineage.over ?? [])
         if (READ_FIRST.has(f) && outcome === 'ok') graph.readToWrite.push({ operation, seen: [...new Set(lineage.over)] })
-      }
+      } else if (outcome === 'ok' && lineage.seen !== undefined) graph.readToWrite.push({ operation, seen: [...new Set(lineage.seen)] })
     }
   }
   return graphs
@@ -95,9 +95,17 @@ function foundNothing({ outcome, completion }: HistoryOperation): boolean {
  * Whether version `name` may come from a write whose version the history does not record. Only the client is compared (`l7` in `l7.3` or
  * `l7.2.3`), whatever its incarnation.
  */
-export function mayHaveMade({ nameless }: VersionGraph, name: string): boolean {
-  const client = name.slice(0, Math.max(0, name.indexOf('.')))
-  return nameless.some(({ invoke }) => invoke.client === undefined || invoke.client === client)
+export function mayHaveMade(graph: VersionGraph, name: string): boolean {
+  return possibleMakersOf(graph, name).length > 0
+}
+
+export function clientOfVersion(name: string): string {
+  return name.slice(0, Math.max(0, name.indexOf('.')))
+}
+
+export function possibleMakersOf({ nameless }: VersionGraph, name: string): HistoryOperation[] {
+  const client = clientOfVersion(name)
+  return nameless.filter(({ invoke }) => invoke.client === undefined || invoke.client === client)
 }
 
 export function withAncestors(graph: VersionGraph, from: Iterable<string>): Set<string> {

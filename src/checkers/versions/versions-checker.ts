@@ -5,9 +5,11 @@ import { plural } from '../../util/plural.ts'
 import type { Checker, Verdict } from '../checker.ts'
 import { describeUnreadKeys, eventsOfOperations, formatPercentOf, nameOfOperation } from '../explain/value-format.ts'
 import { describeOperation, describeRead, operationTimeFormatter, timeOf, titledViolation } from '../explain/violation-phrases.ts'
+import { judgeEach } from '../judgement.ts'
 import { dataOperations } from '../operation-helpers.ts'
 import { countKinds, withLeftOut } from '../scope.ts'
 import { MEMBERSHIP_OPERATIONS } from '../subhistory-check.ts'
+import { failedWritesOf, judgePhantom } from './phantoms.ts'
 import {
   findAncestors,
   hasLineage,
@@ -19,7 +21,7 @@ import {
   versionGraphs,
   type WrittenVersion,
 } from './version-graph.ts'
-import { classifyWrites, type FailedWrites, type PhantomVersion, type WriteOutcomes } from './write-outcomes.ts'
+import { classifyWrites, type WriteOutcomes } from './write-outcomes.ts'
 
 /**
  * Detects four anomalies. A lost write is neither in the final read nor superseded. A resurrected value was deleted but is returned. A
@@ -55,10 +57,13 @@ export function checkVersions(history: readonly HistoryEvent[], scope: 'losses' 
       witness: [],
       ...counts,
     }
-  const failedWrites = new Map(operations.flatMap((operation) => (operation.outcome === 'fail' ? versionNameEntry(operation) : [])))
+  const failedWrites = failedWritesOf(operations)
   const keys = [...versionGraphs(operations).values()].map((graph) => classifyWrites(graph, failedWrites))
   const tally = tallyOf(keys, operations)
-  const violation = firstViolation(keys, failedWrites, scope)
+  // A phantom is always an error, whereas a missing write may just be on an unreachable replica.
+  const phantom = judgeEach(keys, ({ graph, phantoms }) => judgePhantom(graph, phantoms[0], failedWrites))
+  if (phantom.verdict === 'invalid') return { ...phantom, why: `${phantom.why}; ${tally}`, ...counts }
+  const violation = firstViolation(keys, scope)
   if (violation !== null) {
     const why = `${violation.why}; ${tally}`
     return { ...violation, verdict: 'invalid', why, witness: eventsOfOperations(violation.witness), ...counts }
@@ -71,11 +76,6 @@ export function checkVersions(history: readonly HistoryEvent[], scope: 'losses' 
   )
   const leftOut = unversioned.length === 0 ? [] : [`no version was recorded for ${countKinds(unversioned)}`]
   return withLeftOut<Verdict>({ verdict: 'valid', why: `${tally}, on ${plural(written.length, 'key')}`, witness: [], ...counts }, leftOut)
-}
-
-function versionNameEntry(operation: HistoryOperation): [string, HistoryOperation][] {
-  const made = operation.completion?.lineage?.made
-  return made === undefined ? [] : [[made, operation]]
 }
 
 function whyUnknown(written: readonly WriteOutcomes[]): string | null {
@@ -108,10 +108,8 @@ function tallyOf(keys: readonly WriteOutcomes[], operations: readonly HistoryOpe
   return parts.join('; ')
 }
 
-function firstViolation(keys: readonly WriteOutcomes[], failedWrites: FailedWrites, scope: 'losses' | 'all'): VersionViolation | null {
-  // Look first for versions that nobody wrote (phantoms). They are always an error, whereas a missing write may just be on an unreachable
-  // replica.
-  for (const find of [(key: WriteOutcomes) => findPhantom(key, failedWrites), findLostWrite, findResurrection]) {
+function firstViolation(keys: readonly WriteOutcomes[], scope: 'losses' | 'all'): VersionViolation | null {
+  for (const find of [findLostWrite, findResurrection]) {
     for (const key of keys) {
       const violation = find(key)
       if (violation !== null) return violation
@@ -162,29 +160,6 @@ function findResurrection({ graph, last, undone: [undone] }: WriteOutcomes): Ver
     `${describeRead(last.operation)} at ${at(last.operation)}`
   const witness = [...writersOf(graph, last), ...path, last.operation]
   return { key: graph.key, ...titledViolation('back', graph.key, why), witness, missed: true }
-}
-
-function findPhantom({ graph, phantoms: [phantom] }: WriteOutcomes, failedWrites: FailedWrites): VersionViolation | null {
-  if (phantom === undefined) return null
-  const { read, name, why: kind } = phantom
-  const write = graph.versions.get(name)?.write ?? failedWrites.get(name)
-  const why = `${describeRead(read.operation)} at ${timeOf(read.operation)}, but ${describePhantom(kind, name, write)}`
-  const witness = write === undefined ? [read.operation] : [write, read.operation]
-  return { key: graph.key, ...titledViolation('nobody', graph.key, why), witness }
-}
-
-function describePhantom(kind: PhantomVersion['why'], name: string, write: HistoryOperation | undefined): string {
-  const writer = write === undefined ? name : describeOperation(write)
-  switch (kind) {
-    case 'nobody':
-      return `this value has the version ${name}, which no client wrote`
-    case 'refused':
-      return `${writer} had been refused`
-    case 'later':
-      return `${writer} had not begun yet`
-    case 'other-value':
-      return `the version of this value belongs to ${writer}, which wrote a different value`
-  }
 }
 
 /** Finds two siblings in one read of which one supersedes the other. True siblings are concurrent. */

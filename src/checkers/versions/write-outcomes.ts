@@ -1,32 +1,14 @@
 /** Classifies the writes of a key as kept, lost or resurrected, from its version graph and its final read. */
-import { isEarlierWrite } from '../../history/earlier-run-writes.ts'
 import type { HistoryOperation } from '../../history/operation-pairing.ts'
 import { addToGroup } from '../../util/group-by.ts'
-import {
-  findAncestors,
-  mayHaveMade,
-  type VersionGraph,
-  type VersionRead,
-  valueOfVersion,
-  type WrittenVersion,
-  withAncestors,
-} from './version-graph.ts'
+import { type FailedWrites, type PhantomVersion, phantomsOf } from './phantoms.ts'
+import { findAncestors, mayHaveMade, type VersionGraph, type VersionRead, type WrittenVersion, withAncestors } from './version-graph.ts'
 
 /** A version that the final read returns although another returned version supersedes it. */
 export interface SupersededSibling {
   readonly version: WrittenVersion
   readonly deleted: boolean
 }
-
-/** A version in a read that no write can account for. */
-export interface PhantomVersion {
-  readonly read: VersionRead
-  readonly why: 'nobody' | 'refused' | 'later' | 'other-value'
-  readonly name: string
-}
-
-/** The refused writes, by the names of their versions. */
-export type FailedWrites = ReadonlyMap<string, HistoryOperation>
 
 export interface WriteOutcomes {
   readonly graph: VersionGraph
@@ -53,8 +35,7 @@ export interface WriteOutcomes {
 export function classifyWrites(graph: VersionGraph, failedWrites: FailedWrites): WriteOutcomes {
   const last = graph.reads.at(-1) ?? null
   const acknowledged = [...graph.versions.values()].filter((version) => version.acknowledged)
-  const older = hadEarlierRun(graph)
-  const phantoms = graph.reads.flatMap((read) => phantomsOf(graph, read, failedWrites, older))
+  const phantoms = phantomsOf(graph, failedWrites)
   const base = { graph, last, acknowledged, phantoms }
   if (last === null) return { ...base, lost: [], undone: [], leftovers: [], unread: acknowledged.length > 0, vague: null }
   const { begin, end } = last.operation
@@ -105,40 +86,4 @@ function supersededSiblingsOf(graph: VersionGraph, seen: readonly string[], cove
 
 function deletedBy(version: WrittenVersion | undefined): readonly string[] {
   return version?.deletes === true ? version.over : []
-}
-
-/**
- * Finds versions in a read that no write produced. If the key has data from an earlier run (`older`), versions that the history does not
- * mention are accepted.
- */
-function phantomsOf(graph: VersionGraph, read: VersionRead, failedWrites: FailedWrites, older: boolean): PhantomVersion[] {
-  const phantoms: PhantomVersion[] = []
-  for (const name of read.seen) {
-    const version = graph.versions.get(name)
-    if (version !== undefined) {
-      if (version.write.begin > read.operation.end) phantoms.push({ read, why: 'later', name })
-    } else if (!mayHaveMade(graph, name)) {
-      if (failedWrites.has(name)) phantoms.push({ read, why: 'refused', name })
-      else if (!older) phantoms.push({ read, why: 'nobody', name })
-    }
-  }
-  const mismatched = findValueMismatch(graph, read)
-  if (mismatched !== null) phantoms.push({ read, why: 'other-value', name: mismatched })
-  return phantoms
-}
-
-/** Whether the key has data from an earlier run. A lagging replica may then return versions that predate the history. */
-function hadEarlierRun({ versions, nameless }: VersionGraph): boolean {
-  return [...[...versions.values()].map(({ write }) => write), ...nameless].some(({ invoke }) => isEarlierWrite(invoke))
-}
-
-function findValueMismatch(graph: VersionGraph, { operation, seen }: VersionRead): string | null {
-  const value = operation.completion?.value
-  const shown = new Set(Array.isArray(value) ? value : value === null || value === undefined ? [] : [value])
-  for (const name of seen) {
-    const version = graph.versions.get(name)
-    const wrote = version === undefined ? undefined : valueOfVersion(version)
-    if (wrote !== undefined && wrote !== null && !shown.has(wrote)) return name
-  }
-  return null
 }

@@ -10,7 +10,8 @@ import { plural } from '../../util/plural.ts'
 import type { Checker, Verdict } from '../checker.ts'
 import { formatHistoryValue } from '../explain/value-format.ts'
 import { describeClient } from '../explain/violation-phrases.ts'
-import { countsOf, dataOperations, invalid, type Judgement, undecided, valid } from '../operation-helpers.ts'
+import { EXPLAINED, invalid, type Judgement, judgeAll, judgeEach, undecided, valid } from '../judgement.ts'
+import { countsOf, dataOperations, witnessOf } from '../operation-helpers.ts'
 import { withLeftOut } from '../scope.ts'
 import { type Delivery, type RecordedWatch, type RecordedWrite, recordedWatches, recordedWrites } from './recorded-watches.ts'
 
@@ -34,28 +35,41 @@ export const watchesChecker: Checker = {
       ...operations.filter(({ f, outcome }) => f === WATCH && outcome !== 'fail'),
       ...writes.map(({ operation }) => operation),
     ]
-    const judgement = judge(watches, writes, leftOut)
-    return withLeftOut<Verdict>({ ...judgement, ...countsOf(judged) }, [...new Set(leftOut)])
+    const judgement = withOpenings(judge(watches, writes), watches, operations)
+    return withLeftOut<Verdict>({ ...judgement, ...countsOf(judged) }, leftOut)
   },
 }
 
-/** Adds to `leftOut` the gaps that cannot be judged. */
-function judge(watches: readonly RecordedWatch[], writes: readonly RecordedWrite[], leftOut: string[]): Judgement {
+function judge(watches: readonly RecordedWatch[], writes: readonly RecordedWrite[]): Judgement {
   const known = new Map<string, KnownEvent>()
   for (const { key, value, revision, operation } of writes)
     if (revision !== undefined && revision > 0 && value !== undefined)
       known.set(idOf({ revision, key }), { event: { revision, key, value }, operation })
-  const violation = findFirst(watches, findDisorder) ?? findUnexplained(watches, writes, known)
-  if (violation !== null) return violation
+  const origins = judgeAll(
+    () => judgeEach(watches, judgeOrder),
+    () => judgeOrigins(watches, writes, known),
+  )
+  if (origins.verdict !== 'valid') return origins
   const all = [...known.values()].sort((a, b) => a.event.revision - b.event.revision)
   let undelivered = 0
-  for (const [prefix, related] of groupBy(watches, ({ prefix }) => prefix)) {
-    const events = all.filter(({ event }) => event.key.startsWith(prefix))
-    const gap = findFirst(related, (watch) => findGap(watch, events, leftOut) ?? findNeedlessEnd(watch))
-    if (gap !== null) return gap
-    const reached = related.reduce((latest, watch) => Math.max(latest, nextRevisionOf(watch), watch.compaction?.revision ?? 0), 0)
-    undelivered += events.length - countBefore(events, reached)
-  }
+  const gaps = judgeEach(
+    groupBy(watches, ({ prefix }) => prefix),
+    ([prefix, related]) => {
+      const events = all.filter(({ event }) => event.key.startsWith(prefix))
+      const reached = related.reduce((latest, watch) => Math.max(latest, nextRevisionOf(watch), watch.compaction?.revision ?? 0), 0)
+      undelivered += events.length - countBefore(events, reached)
+      return judgeEach(related, (watch) =>
+        judgeAll(
+          () => judgeGaps(watch, events),
+          () => judgeEnd(watch),
+        ),
+      )
+    },
+  )
+  return gaps.verdict === 'valid' ? summarize(watches, undelivered) : gaps
+}
+
+function summarize(watches: readonly RecordedWatch[], undelivered: number): Judgement {
   const delivered = watches.reduce((sum, { deliveries }) => sum + deliveries.length, 0)
   if (delivered === 0) return undecided('no watch delivered an event, so nothing can be judged')
   const resumed = watches.flatMap(({ deliveries }) => deliveries.filter(({ after }) => after === 'resumed')).length
@@ -69,79 +83,87 @@ function judge(watches: readonly RecordedWatch[], writes: readonly RecordedWrite
   return valid(clauses.join('; '))
 }
 
-/** Finds an event that comes twice, after a later one, or apart from the others of its revision. */
-function findDisorder(watch: RecordedWatch): Judgement | null {
+/** No event may come twice, after a later one, or apart from the others of its revision. */
+function judgeOrder(watch: RecordedWatch): Judgement {
   const seen = new Map<string, Delivery>()
-  for (const [at, delivery] of watch.deliveries.entries()) {
+  return judgeEach(watch.deliveries.entries(), ([at, delivery]) => {
     const { event, list, operation } = delivery
     const [first, before] = [seen.get(idOf(event)), watch.deliveries[at - 1]]
     if (first !== undefined) return broken('not unique', watch, `got ${describeEvent(event)} twice`, [first.operation, operation])
     seen.set(idOf(event), delivery)
-    if (before === undefined) continue
+    if (before === undefined) return EXPLAINED
     const shown = [before.operation, operation]
     if (event.revision < before.event.revision)
       return broken('not ordered', watch, `got ${describeEvent(event)} after revision ${before.event.revision}`, shown)
     if (event.revision === before.event.revision && list !== before.list)
       return broken('not atomic', watch, `got the events of revision ${event.revision} in two responses`, shown)
-  }
-  return null
+    return EXPLAINED
+  })
 }
 
-/** Finds an event that the watch did not ask for, or that no write explains. Adds the others to `known`. */
-function findUnexplained(
-  watches: readonly RecordedWatch[],
-  writes: readonly RecordedWrite[],
-  known: Map<string, KnownEvent>,
-): Judgement | null {
+/** Each event must be one that its watch asked for, and have a write of its own. Adds the events to `known`. */
+function judgeOrigins(watches: readonly RecordedWatch[], writes: readonly RecordedWrite[], known: Map<string, KnownEvent>): Judgement {
   const sourceId = (key: string, value: RecordedWrite['value']): string => JSON.stringify(value === undefined ? [key] : [key, value])
-  const open = groupBy(
+  const unplaced = groupBy(
     writes.filter(({ revision, value }) => revision === undefined || value === undefined),
     ({ key, value }) => sourceId(key, value),
   )
-  return findFirst(watches, (watch) =>
-    findFirst(watch.deliveries, ({ event, operation }) => {
-      const wrong = (why: string, shown: readonly HistoryOperation[]): Judgement =>
+  const computing = groupBy(
+    writes.filter(({ value }) => value === undefined),
+    ({ key }) => key,
+  )
+  const deliveries = watches.flatMap((watch) => watch.deliveries.map((delivery) => ({ watch, ...delivery })))
+  return judgeEach(
+    deliveries.sort((a, b) => a.operation.end - b.operation.end),
+    ({ watch, event, operation }) => {
+      const wrong = (why: string, ...shown: readonly HistoryOperation[]): Judgement =>
         broken('wrong event', watch, `got ${describeEvent(event)}, ${why}`, [...shown, operation])
-      if (!event.key.startsWith(watch.prefix) || event.revision < watch.start) return wrong('which it did not ask for', [watch.opening])
+      if (!event.key.startsWith(watch.prefix) || event.revision < watch.start) return wrong('which it did not ask for')
       const other = known.get(idOf(event))
       if (other !== undefined && other.event.value !== event.value)
-        return wrong(`but the change at that revision was ${describeEvent(other.event)}`, [other.operation])
-      const sources =
-        other === undefined || other.operation.f === WATCH
-          ? [event.value, undefined].map((value) => open.get(sourceId(event.key, value))?.[0]?.operation)
-          : [other.operation]
-      if (!sources.some((source) => source !== undefined && source.begin < operation.end)) return wrong('which no client had written', [])
-      if (other === undefined) known.set(idOf(event), { event, operation })
-      return null
-    }),
+        return wrong(`but the change at that revision was ${describeEvent(other.event)}`, other.operation)
+      if (other !== undefined) return other.operation.begin < operation.end ? EXPLAINED : wrong('which no client had written')
+      const isComputable = computing
+        .get(event.key)
+        ?.some((write) => write.operation.begin < operation.end && mayCompute(write, event.value))
+      const sources = (isComputable ? [event.value, undefined] : [event.value]).map(
+        (value) => unplaced.get(sourceId(event.key, value)) ?? [],
+      )
+      const source = sources.find(([first]) => first !== undefined && first.operation.begin < operation.end)?.shift()
+      known.set(idOf(event), { event, operation })
+      return source === undefined ? wrong('which no client had written') : EXPLAINED
+    },
   )
 }
 
-/** Finds an event that the watch passed over. `events` are the known events of its prefix, by revision. */
-function findGap(watch: RecordedWatch, events: readonly KnownEvent[], leftOut: string[]): Judgement | null {
+/** Whether a write whose result is not recorded can have given its key this value. */
+function mayCompute({ operation: { f, invoke } }: RecordedWrite, value: string | null): boolean {
+  if (f === 'append') return value?.endsWith(String(invoke.value)) === true
+  return f === 'add' || f === 'mul' ? value !== null && !Number.isNaN(Number(value)) : true
+}
+
+/** A watch may pass over no event. `events` are the known events of its prefix, by revision. */
+function judgeGaps(watch: RecordedWatch, events: readonly KnownEvent[]): Judgement {
   const { deliveries, start, opening } = watch
   const delivered = new Set(deliveries.map(({ event }) => idOf(event)))
-  for (const { event, operation } of events.slice(countBefore(events, start), countBefore(events, nextRevisionOf(watch)))) {
+  return judgeEach(events.slice(countBefore(events, start), countBefore(events, nextRevisionOf(watch))), ({ event, operation }) => {
     const at = delivered.has(idOf(event)) ? -1 : countBefore(deliveries, event.revision)
     const next = deliveries[at]
-    if (next === undefined) continue
+    if (next === undefined) return EXPLAINED
     const isPartial = next.event.revision === event.revision
-    if (next.after === 'unknown' && !isPartial) {
-      leftOut.push(`${describeWatch(watch)} has a gap, but one of its responses is unknown and may have held the missing events`)
-      continue
-    }
+    if (next.after === 'unknown' && !isPartial)
+      return undecided(`${describeWatch(watch)} has a gap, but one of its responses is unknown and may have held the missing events`)
     const rule = isPartial ? 'not atomic' : next.after === 'resumed' ? 'not resumable' : 'not reliable'
     const what = `${next.after === 'resumed' ? 'resumed and ' : ''}got ${describeEvent(next.event)}, but not ${describeEvent(event)}`
     return broken(rule, watch, what, [deliveries[at - 1]?.operation ?? opening, operation, next.operation])
-  }
-  return null
+  })
 }
 
 /** Compaction may end a watch only if it has discarded a revision that the watch has not passed. */
-function findNeedlessEnd(watch: RecordedWatch): Judgement | null {
+function judgeEnd(watch: RecordedWatch): Judgement {
   const { compaction, deliveries, opening } = watch
   const needed = nextRevisionOf(watch)
-  if (compaction === null || compaction.revision > needed) return null
+  if (compaction === null || compaction.revision > needed) return EXPLAINED
   const what = `was ended by a compaction at revision ${compaction.revision}, although the revisions that it needed, from ${needed} on, were not compacted`
   return broken('not resumable', watch, what, [deliveries.at(-1)?.operation ?? opening, compaction.operation])
 }
@@ -154,16 +176,17 @@ function countBefore(sorted: readonly KnownEvent[], revision: number): number {
   return partitionPoint(sorted.length, (at) => (sorted[at]?.event.revision ?? 0) < revision)
 }
 
-function findFirst<T>(items: readonly T[], find: (item: T) => Judgement | null): Judgement | null {
-  for (const item of items) {
-    const found = find(item)
-    if (found !== null) return found
-  }
-  return null
+function broken(rule: string, watch: RecordedWatch, what: string, shown: readonly HistoryOperation[]): Judgement {
+  return { ...invalid(`${rule}: ${describeWatch(watch)} ${what}`, shown), kind: rule }
 }
 
-function broken(rule: string, watch: RecordedWatch, what: string, shown: readonly HistoryOperation[]): Judgement {
-  return { ...invalid(`${rule}: ${describeWatch(watch)} ${what}`, [...new Set(shown)]), kind: rule }
+/** Adds to a witness the `start` of each watch in it, without which its responses cannot be read. */
+function withOpenings(judgement: Judgement, watches: readonly RecordedWatch[], operations: readonly HistoryOperation[]): Judgement {
+  if (judgement.verdict !== 'invalid') return judgement
+  const events = new Set(judgement.witness)
+  const shown = new Set(operations.filter(({ invoke }) => events.has(invoke)))
+  for (const { opening, responses } of watches.toReversed()) if (responses.some((response) => shown.has(response))) shown.add(opening)
+  return { ...judgement, witness: witnessOf([...shown]) }
 }
 
 function idOf({ revision, key }: Pick<WatchEvent, 'revision' | 'key'>): string {

@@ -21,6 +21,8 @@ export interface RecordedWatch {
   readonly start: number
   readonly opening: HistoryOperation
   readonly deliveries: Delivery[]
+  /** The operations whose answers continue the watch. */
+  readonly responses: HistoryOperation[]
   compaction: { readonly revision: number; readonly operation: HistoryOperation } | null
   /** The break since the last event. */
   pendingBreak: Break
@@ -39,7 +41,7 @@ export function recordedWatches(operations: readonly HistoryOperation[]): Record
     if (operation.outcome === 'info' && watch !== undefined) watch.pendingBreak = 'unknown'
     for (const message of operation.outcome === 'ok' ? messagesOf(operation) : []) {
       if ('start' in message) {
-        watch = { prefix, start: message.start, opening: operation, deliveries: [], compaction: null, pendingBreak: 'none' }
+        watch = { prefix, start: message.start, opening: operation, deliveries: [], responses: [], compaction: null, pendingBreak: 'none' }
         watches.push(watch)
         current.set(name, watch)
       } else if (watch === undefined || watch.compaction !== null)
@@ -51,6 +53,7 @@ export function recordedWatches(operations: readonly HistoryOperation[]): Record
 }
 
 function addMessage(watch: RecordedWatch, message: WatchMessage, operation: HistoryOperation): void {
+  watch.responses.push(operation)
   if ('compacted' in message) watch.compaction = { revision: message.compacted, operation }
   if ('resumed' in message && watch.pendingBreak === 'none') watch.pendingBreak = 'resumed'
   if (!('events' in message)) return

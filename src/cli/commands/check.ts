@@ -20,6 +20,7 @@ export interface CheckFlags {
   readonly model: string
   readonly consistency?: readonly string[]
   readonly assume?: readonly string[]
+  readonly total?: string
   readonly report?: string
 }
 
@@ -30,12 +31,13 @@ export interface CheckFlags {
 export async function checkCommand(
   context: CliContext,
   history: string,
-  { model, consistency, assume, report }: CheckFlags,
+  { model, consistency, assume, total, report }: CheckFlags,
 ): Promise<number> {
   if (!models.includes(model)) throw new UsageError(`${unknownWordMessage('model', model, models)} (${models.join(', ')})`)
   const options: ModelOptions = {
     ...(consistency !== undefined && { consistency }),
     ...(assume !== undefined && { assume: assume.filter((name) => name !== 'none') }),
+    ...(total !== undefined && { total }),
   }
   validateModelOptions(model, options)
   if (report !== undefined) validateReportPath(report)

@@ -8,12 +8,12 @@ import { LineSplitter } from '../../util/io/line-splitter.ts'
 
 export interface RecordedWrite {
   readonly invoke: HistoryEvent
-  /** The key, or the queue name for a `push`. */
+  /** The key, or the name of the queue or lock. */
   readonly key: string
   readonly completion: HistoryEvent | null
 }
 
-const WRITES: ReadonlySet<string> = new Set(['put', 'del', 'cas', 'add', 'mul', 'append', 'resolve', 'push'])
+const WRITES: ReadonlySet<string> = new Set(['put', 'del', 'cas', 'add', 'mul', 'append', 'resolve', 'push', 'lock'])
 
 /** Yields every write that took effect or may have, in completion order, with pending ones last. Partial lines are skipped. */
 export async function* recordedWrites(file: string): AsyncGenerator<RecordedWrite, void> {

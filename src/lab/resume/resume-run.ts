@@ -47,11 +47,13 @@ export async function resumeRun(run: RunPort, { name, cutOff }: RecordedRun): Pr
   const hasHistory = existsSync(file) && run.mode.operations.some((f) => f === 'get' || f === 'push')
   const keys = new Set<string>()
   const queues = new Set<string>()
+  const locks = new Set<string>()
   let endNs = 0
   if (hasHistory) {
     for await (const { key, invoke, completion } of recordedWrites(file)) {
       if (isOwnOperation(run.mode, invoke.f)) continue
       if (invoke.f === 'push') queues.add(key)
+      else if (invoke.f === 'lock') locks.add(key)
       else keys.add(key)
       endNs = Math.max(endNs, (completion ?? invoke).time)
     }
@@ -59,7 +61,7 @@ export async function resumeRun(run: RunPort, { name, cutOff }: RecordedRun): Pr
   if (cutOff || !hasHistory) for (const key of (await run.mode.data?.recentKeys?.(clusterPortOf(run))) ?? []) keys.add(key)
   const [found] = await Promise.all([readInitialValues(run, [...keys]), cleanUpEarlierRun(run)])
   const unread = new Set([...keys].filter((key) => !found.has(key)))
-  run.history.recorder.seedEarlierWrites(await buildInitialWrites(file, { found, unread, queues }))
+  run.history.recorder.seedEarlierWrites(await buildInitialWrites(file, { found, unread, queues, locks }))
   run.events.emit('note', `resumed from ${name}: ${summary(run, found, unread.size)}`)
   if (!hasHistory) return
   reportLostWrites(run, file, found, endNs).catch((error: unknown) => {

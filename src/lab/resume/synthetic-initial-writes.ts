@@ -8,14 +8,16 @@ export interface InitialReadResults {
   readonly unread: ReadonlySet<string>
   /** Queues of the earlier run, whose jobs may still be delivered. */
   readonly queues: ReadonlySet<string>
+  /** Locks of the earlier run, which may still be held. */
+  readonly locks: ReadonlySet<string>
 }
 
 /**
  * Builds the writes that start the history. A key that was read starts with the value read; an unread key may hold any value ever written
  * to it. For siblings, unread keys and queues, the values come from the earlier history in `file`. Rejects if that file cannot be read.
  */
-export async function buildInitialWrites(file: string, { found, unread, queues }: InitialReadResults): Promise<EarlierWrite[]> {
-  const writes: EarlierWrite[] = []
+export async function buildInitialWrites(file: string, { found, unread, queues, locks }: InitialReadResults): Promise<EarlierWrite[]> {
+  const writes: EarlierWrite[] = [...locks].map((key) => ({ f: 'lock', key, value: null }))
   /**
    * Maps each sibling's version to its key. A read does not say which value has which version, so the values are looked up in the earlier
    * history.
@@ -29,6 +31,7 @@ export async function buildInitialWrites(file: string, { found, unread, queues }
   if (siblingVersions.size + unread.size + queues.size === 0) return writes
   const withUnknownValue = new Set<string>()
   for await (const write of recordedWrites(file)) {
+    if (write.invoke.f === 'lock') continue
     const made = write.completion?.lineage?.made
     if (made !== undefined && siblingVersions.delete(made)) writes.push(siblingWrite(write))
     else if (unread.has(write.key) && (write.invoke.key === null || write.invoke.txn !== undefined)) withUnknownValue.add(write.key)

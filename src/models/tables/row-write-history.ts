@@ -9,6 +9,8 @@ interface RowWrite {
   readonly sets: TableRow
 }
 
+const MAX_POSSIBLE_ROWS = 4_096
+
 /** The start and end of a read, as positions in the history. */
 type ReadInterval = Pick<RecordedOperation, 'begin' | 'end'>
 
@@ -24,9 +26,14 @@ export class RowWriteHistory {
     return this.#writes.map(({ operation }) => operation)
   }
 
-  /** Whether the read must find the row. That is so if an insert was acknowledged before the read began, as rows are never deleted. */
+  /** Whether the read must find the row. That is so if a write was acknowledged before the read began, as rows are never deleted. */
   mustExist({ begin }: ReadInterval): boolean {
-    return this.#writes.some(({ operation }) => isInsert(operation) && operation.outcome === 'ok' && operation.end < begin)
+    return this.#writes.some(({ operation }) => operation.outcome === 'ok' && operation.end < begin)
+  }
+
+  /** Whether the history has the row's insert before the read. Otherwise the row is from an earlier run, and some columns are unknown. */
+  hasInsert({ end }: ReadInterval): boolean {
+    return this.#writes.some(({ operation }) => isInsert(operation) && operation.begin < end)
   }
 
   /** Whether a write overlapped the read. A write of unknown outcome counts as never ending, so it overlaps all later reads. */
@@ -37,7 +44,9 @@ export class RowWriteHistory {
   /** Returns the values that a read may see in a column: all that were written, except those certainly overwritten before the read. */
   possibleValues(column: string, { begin, end }: ReadInterval): readonly (string | null)[] {
     const writes = this.#writes.filter(({ operation, sets }) => sets.has(column) && operation.begin < end)
-    const lastBegin = latestBegin(writes.filter(({ operation }) => operation.outcome === 'ok' && operation.end < begin))
+    const lastBegin = latestBegin(
+      writes.filter(({ operation }) => !isInsert(operation) && operation.outcome === 'ok' && operation.end < begin),
+    )
     return writes.filter(({ operation }) => operation.end >= lastBegin).map(({ sets }) => sets.get(column) ?? null)
   }
 
@@ -84,12 +93,15 @@ export class RowWriteHistory {
     }
   }
 
-  /** Returns the only row that the read can see, or null if concurrent writes leave a column ambiguous. */
-  certainRow(columns: readonly string[], read: ReadInterval): TableRow | null {
-    const values = columns.map((column) => [column, new Set(this.possibleValues(column, read))] as const)
-    return values.every(([, candidates]) => candidates.size === 1)
-      ? new Map(values.map(([column, [value = null]]) => [column, value]))
-      : null
+  /** Returns the rows that the read can see. There is none if two acknowledged inserts differ, and null if there are too many to try. */
+  possibleRows(columns: readonly string[], read: ReadInterval): readonly TableRow[] | null {
+    let rows: TableRow[] = [new Map()]
+    for (const column of columns) {
+      const values = [...new Set(this.possibleValues(column, read))]
+      if (rows.length * values.length > MAX_POSSIBLE_ROWS) return null
+      rows = rows.flatMap((row) => values.map((value) => new Map(row).set(column, value)))
+    }
+    return rows.filter((row) => this.canProduce(row, read))
   }
 }
 

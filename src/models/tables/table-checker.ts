@@ -1,13 +1,14 @@
 /** The `tables` checker for histories of table statements. */
 
 import type { ModeStore, RecordedOperation, StoreVerdict } from '../../protocol/mode-specific-store.ts'
+import { groupBy } from '../../util/group-by.ts'
 import { plural } from '../../util/plural.ts'
 import { BUILT_IN_TABLE_NAMES } from './built-in-tables.ts'
 import { formatFieldValue } from './field-syntax.ts'
 import { comparePrimaryKeys, normalizePrimaryKey } from './primary-keys.ts'
 import { tableFromFacts } from './recorded-schema.ts'
 import { type RowWriteHistory, writeHistoriesByRow } from './row-write-history.ts'
-import { matchesQuery, parseSelectQuery } from './select-query.ts'
+import { matchesQuery, parseSelectQuery, type SelectQuery } from './select-query.ts'
 import { type KeyedRow, reconstructRows } from './statements.ts'
 import { columnNames, formatTableRow, parseFragmentScan, primaryKeyColumns, type TableRow } from './table-row.ts'
 import { columnOf, type FragmentedTable, fragmentAccepts, TABLE_OPERATIONS } from './table-schema.ts'
@@ -45,7 +46,8 @@ function checkTableHistory(history: readonly RecordedOperation[]): StoreVerdict 
     checkContents(table, rows, written, last) ??
     checkSelects(table, operations, written) ??
     null
-  if (violation !== null) return violation
+  // Only the last read tells the table's definition, so a proof needs it.
+  if (violation !== null) return violation.verdict === 'invalid' ? { ...violation, witness: [...violation.witness, last] } : violation
   const hasLaterWrite = operations.some(({ f, begin, end, outcome }) => {
     return (f === 'insert' || f === 'update') && outcome !== 'fail' && (begin > last.begin || (outcome === 'ok' && end > last.begin))
   })
@@ -135,30 +137,48 @@ function checkSelects(
   operations: readonly RecordedOperation[],
   written: ReadonlyMap<string, RowWriteHistory>,
 ): StoreVerdict | null {
+  let unjudged: StoreVerdict | null = null
   for (const select of operations) {
     const query = select.f === 'select' && select.outcome === 'ok' ? parseSelectQuery(table, select.value) : ''
     if (typeof query === 'string') continue
-    const answered = rowsFromFact(select.facts?.rows)
+    const answered = groupBy(
+      String(select.facts?.rows ?? '')
+        .split('\n')
+        .flatMap((line) => [...rowsFromFact(line)]),
+      ([key]) => key,
+    )
     for (const [key, row] of written) {
       // Skip a row that was written during the select, which may see only part of that write, or a row that need not exist yet.
-      if (row.hasConcurrentWrite(select) || !row.mustExist(select)) continue
-      const expected = row.certainRow(columnNames(table), select)
-      if (expected === null) continue
-      const name = `${select.client}'s select ${select.value}`.trim()
-      const found = answered.get(key)
-      if (found === undefined) {
-        if (matchesQuery(expected, query)) return invalid(`${table.name}: ${name} did not show row ${key}`, [...row.operations, select])
-        continue
-      }
-      if (!matchesQuery(expected, query))
-        return invalid(`${table.name}: ${name} returned row ${key}, which does not match the query`, [...row.operations, select])
-      const wrong = query.show.find((column) => found.get(column) !== expected.get(column))
-      if (wrong !== undefined)
-        return invalid(`${table.name}: ${name} did not return the last written value of column ${wrong} in row ${key}`, [
-          ...row.operations,
-          select,
-        ])
+      if (row.hasConcurrentWrite(select) || !row.mustExist(select) || !row.hasInsert(select)) continue
+      const name = `${table.name}: ${`${select.client}'s select ${select.value}`.trim()}`
+      const possible = row.possibleRows(columnNames(table), select)
+      if (possible === null) unjudged ??= { verdict: 'unknown', why: `${name} met too many concurrent writes of row ${key}`, witness: [] }
+      const fault =
+        possible === null
+          ? null
+          : findSelectFault(
+              key,
+              (answered.get(key) ?? []).map(([, shown]) => shown),
+              possible,
+              query,
+            )
+      if (fault !== null) return invalid(`${name} ${fault}`, [...row.operations, select])
     }
   }
-  return null
+  return unjudged
+}
+
+function findSelectFault(
+  key: string,
+  [found, again]: readonly TableRow[],
+  possible: readonly TableRow[],
+  query: SelectQuery,
+): string | null {
+  if (possible.length === 0) return `read row ${key}, which was inserted twice with different values`
+  if (again !== undefined) return `returned row ${key} twice`
+  const matching = possible.filter((row) => matchesQuery(row, query))
+  if (found === undefined) return matching.length === possible.length ? `did not show row ${key}` : null
+  const wrongColumns = matching.map((row) => query.show.find((column) => found.get(column) !== row.get(column)))
+  if (matching.length === 0) return `returned row ${key}, which does not match the query`
+  return wrongColumns.includes(undefined) ? null : `did not return the last written value of column ${wrongColumns[0]} in row ${key}`
 }

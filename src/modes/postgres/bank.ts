@@ -2,11 +2,8 @@
  * A small bank that shows write skew. A customer's balance is the sum of two rows. A payment checks the sum and debits one row, so two
  * payments from different rows write nothing in common, and can overdraw the customer together.
  */
+import { ACCOUNTS, CUSTOMERS } from '../../models/bank.ts'
 import type { ModeCommandSpec } from '../../protocol/mode.ts'
-
-export const CUSTOMERS: readonly string[] = ['alice', 'bob', 'carol']
-export const ACCOUNTS: readonly string[] = ['checking', 'savings']
-export const OPENING_BALANCE = 5
 
 export interface Payment {
   readonly from: string

@@ -1,6 +1,6 @@
 /** The terminal reporter: live progress, failure details after each suite, and a final verdict table. */
 
-import { formatCycle, formatVerdict } from '../../checkers/explain/verdict-format.ts'
+import { abridgeProof, formatCycle, formatVerdict } from '../../checkers/explain/verdict-format.ts'
 import { unreachable } from '../../protocol/assert.ts'
 import { exit } from '../../util/exit-code-table.ts'
 import { groupBy } from '../../util/group-by.ts'
@@ -154,7 +154,8 @@ function clientErrorLines({ clientErrors = [] }: SuiteResult): readonly string[]
 /** Shows the operations of a violation: as a table under `faults=auto`, and otherwise as the JSON lines that scripts may already read. */
 function proofLines(check: CheckResult, { exercised }: SuiteResult): readonly string[] {
   if (exercised?.chaos !== undefined) return formatVerdict(check).slice(1)
-  return [...(check.anomalies === undefined ? [] : formatCycle(check)), ...check.witness.map((event) => `  ${JSON.stringify(event)}`)]
+  const events = abridgeProof(check.witness.map((event) => JSON.stringify(event)))
+  return [...(check.anomalies === undefined ? [] : formatCycle(check)), ...events.map((line) => `  ${line}`)]
 }
 
 function checkLine(check: CheckResult): string {

@@ -74,6 +74,7 @@ const verdictFields = {
   evidence: optional(fields<Evidence>({ observations: number, lastNs: (value) => value === null || number(value) })),
   kind: optional(text),
   notJudged: optional(text),
+  notRuledOut: optional(text),
   missed: optional(boolean),
   lostValue: optional((value) => text(value) || number(value)),
   responsible: optional(fields({ name: text, effect: text })),

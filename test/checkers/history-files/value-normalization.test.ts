@@ -165,6 +165,6 @@ test.each(['value', 'key', 'error', 'other'])('JSON nested too deeply in %s is r
 
 test('a list of written values is read as siblings, even if the values are lists', async () => {
   const readAfterPuts = (value: string): Promise<Verdict> => check('json', 'nothing-lost', ['put', '[1]'], ['put', '[2]'], ['get', value])
-  expect((await readAfterPuts('[[1], [2]]')).verdict).toBe('unknown')
+  expect((await readAfterPuts('[[1], [2]]')).verdict).toBe('valid')
   expect((await readAfterPuts('[[1], [3]]')).verdict).toBe('invalid')
 })

@@ -1,4 +1,4 @@
-/** Generates small histories of concurrent clients of a correct store, and makes small edits to them. */
+/** Generates small histories of concurrent clients of a store, and makes small edits to them. */
 import type { HistoryEvent } from '../../../src/history/event-types.ts'
 import { pairOperations } from '../../../src/history/operation-pairing.ts'
 import type { Random } from '../../../src/protocol/random.ts'
@@ -13,8 +13,11 @@ export interface Store {
   readonly first?: readonly Ask[]
   /** Requests that run alone after all others. */
   readonly last?: readonly Ask[]
+  /** The most requests between `first` and `last`. Default 8. */
+  readonly maxRequests?: number
   ask(client: string): Ask
-  apply(invoke: HistoryEvent): Answer
+  /** `nowMs` is on the history's clock, on which each event takes 1 ms. */
+  apply(invoke: HistoryEvent, nowMs: number): Answer
   /** Returns a plausible but probably wrong answer in place of a completion, or undefined if it carries no information. */
   spoil(completion: HistoryEvent): Answer | undefined
 }
@@ -41,27 +44,28 @@ export function historyOf(store: Store, random: Random): HistoryEvent[] {
     events.push(event)
     return event
   }
+  const apply = (event: HistoryEvent): Answer => store.apply(event, events.length)
   const runAlone = (asks: readonly Ask[] = []): void => {
     const process = nextProcess++
     for (const ask of asks) {
       const event = invoke(process, 'c9', ask)
-      events.push({ ...event, type: 'ok', ...store.apply(event) })
+      events.push({ ...event, type: 'ok', ...apply(event) })
     }
   }
   runAlone(store.first)
   const late: HistoryEvent[] = []
-  for (let left = random.between(2, 8); left > 0 || clients.some(({ pending }) => pending !== null); ) {
-    if (random.chance(0.2)) for (const event of late.splice(0, 1)) store.apply(event)
+  for (let left = random.between(2, store.maxRequests ?? 8); left > 0 || clients.some(({ pending }) => pending !== null); ) {
+    if (random.chance(0.2)) for (const event of late.splice(0, 1)) apply(event)
     const client = random.pick(clients)
     const { name, process, pending } = client
     if (pending === null) {
       if (left-- > 0) client.pending = { invoke: invoke(process, name, store.ask(name)), slowness: random.pick([0, 0, 0.85]) }
     } else if (pending.answer === undefined && random.chance(unknown)) {
-      if (random.chance(0.5)) store.apply(pending.invoke)
+      if (random.chance(0.5)) apply(pending.invoke)
       else late.push(pending.invoke)
       if (random.chance(0.5)) events.push({ ...pending.invoke, type: 'info' })
       Object.assign(client, { pending: null, process: nextProcess++ })
-    } else if (pending.answer === undefined) pending.answer = store.apply(pending.invoke)
+    } else if (pending.answer === undefined) pending.answer = apply(pending.invoke)
     else if (!random.chance(pending.slowness)) {
       events.push({ ...pending.invoke, type: 'ok', ...pending.answer })
       client.pending = null

@@ -1,24 +1,29 @@
-/** What a checker is compared with: a store that produces histories, and a naive judge that shares no code with the checker. */
-import type { Verdict } from '../../../src/checkers/checker.ts'
+/** What a checker is compared with: stores that produce histories, and a search for an execution that shares no rule with the checker. */
 import type { HistoryEvent } from '../../../src/history/event-types.ts'
 import type { HistoryOperation } from '../../../src/history/operation-pairing.ts'
 import type { Random } from '../../../src/protocol/random.ts'
 import type { Store } from './generated-histories.ts'
 
-/** `not invalid` leaves open whether the evidence suffices for `valid`. `any` is for a violation that the checker does not promise to find. */
-export type Expected = Verdict['verdict'] | 'not invalid' | 'any'
-
 export interface Reference {
   readonly name: string
-  /** Multiplies the number of histories, for a checker whose rare cases need more. */
-  readonly effort?: number
-  /** Returns a new store that is correct by this definition. */
-  store(random: Random): Store
-  judge(operations: readonly HistoryOperation[]): Expected
+  /** The consistency model that the checker is asked for, if it takes one. */
+  readonly model?: string
+  /** The names of the store's faulty forms. */
+  readonly faults: readonly string[]
+  /** Returns a new store. It is correct if `fault` is null. */
+  store(random: Random, fault: string | null): Store
+  /** Whether a sequential state machine, with the freedom that the manual grants, can give these results. */
+  hasExecution(operations: readonly HistoryOperation[]): boolean
+  /** Whether the manual forbids `valid` even if there is an execution, as for an acknowledged write that no read follows. */
+  lacksEvidence(operations: readonly HistoryOperation[]): boolean
+  /** Whether a rule that the manual adds to the guarantee forbids the history, so that it may be `invalid` in spite of an execution. */
+  breaksStricterRule?(operations: readonly HistoryOperation[]): boolean
+  /** Set if the manual lets the checker pass a history without an execution, provided that the verdict has `notRuledOut`. */
+  readonly isInexact?: true
+  /** The largest share of `unknown` among the histories that do not lack evidence. Default 0. */
+  readonly maxUnknown?: number
   /** Returns the history as the checker gets it: in another notation, or enlarged in a way that keeps its verdict. */
   present?(history: readonly HistoryEvent[], random: Random): readonly HistoryEvent[]
-  /** For a report, which is never `invalid`: text that its summary must contain. */
-  figure?(operations: readonly HistoryOperation[]): string
 }
 
 /** Returns every state that the operation can lead to from `state`, or none if its result is impossible in that state. */
@@ -66,3 +71,6 @@ export function somePair<T>(items: readonly T[], holds: (a: T, b: T) => boolean)
 
 export const resultOf = <T>({ completion }: HistoryOperation): T => completion?.value as T
 export const factOf = ({ completion }: HistoryOperation, name: string): number => Number(completion?.facts?.[name])
+
+/** References by the name of their check: as a lab runs it, as `splitbrain check` does, and as a strict run of Maelstrom's workload does. */
+export type Catalog = Partial<Record<'lab' | 'file' | 'maelstrom', Readonly<Record<string, readonly Reference[]>>>>

@@ -70,7 +70,7 @@ export function compareWithExhaustiveSearch(kind: TransactionKind, seed: string,
   const counts = new Map<string, number>()
   for (let round = 0; round < rounds; round++) {
     const transactions = randomTransactions(random, kind)
-    if (transactions.every(({ outcome }) => outcome !== 'ok')) continue
+    if (!transactions.some(({ outcome, steps }) => outcome === 'ok' && steps.some(([name]) => name === 'r'))) continue
     const holds = MODELS.filter(([, level]) => hasExecution(kind, transactions, level)).map(([name]) => name)
     for (const [model, { reads }] of MODELS) {
       const { verdict, anomalyTypes, anomalies, not, alsoNot } = check(kind, transactions, model)

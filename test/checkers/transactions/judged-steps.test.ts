@@ -136,7 +136,14 @@ describe('a step that cannot be judged', () => {
     ['a statement that reports no rows', 'select', {}],
     ['a refused pay that reports no reads', 'pay', { type: 'fail', error: 'no-funds' }],
   ] as const)('gives unknown: %s', (_, f, answer) => {
-    const history = () => new LabHistory().begin('c2').put('c2', 'k', '1').commit('c2').begin('c1').run('c1', f, 'x', null, answer)
+    const history = () =>
+      new LabHistory()
+        .begin('c2')
+        .get('c2', 'k', null, 'initial')
+        .put('c2', 'k', '1')
+        .commit('c2')
+        .begin('c1')
+        .run('c1', f, 'x', null, answer)
     expect(checkEvents('serializable', history().commit('c1').events)).toMatchObject({
       verdict: 'unknown',
       leftOut: [expect.stringContaining(`${f} of c1#1`)],

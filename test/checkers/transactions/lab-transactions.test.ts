@@ -260,7 +260,9 @@ describe('the wording of verdicts', () => {
 
   it('says that a plain write changed the total, unless it only opened an account', () => {
     const paid = (): LabHistory => accounts().pay('c1', 5, [100, 100, 'v'])
-    expect(check('total', paid().total('c2', 95, 105, ['c1', 'c1'])).why).toBe('the sum of the accounts was correct in 1 total')
+    expect(check('total', paid().total('c2', 95, 105, ['c1', 'c1'])).why).toMatch(
+      /^the sum of the accounts was correct in 1 total; the final/,
+    )
     expect(check('total', paid().put('c9', 'a', '500', 'w').total('c2', 500, 105, ['w', 'c1'])).why).toContain('; 1 plain write changed it')
   })
 })

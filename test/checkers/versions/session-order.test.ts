@@ -27,7 +27,7 @@ test.each([
   ['valid', undefined, 'c1 put a info, c1 put b, c2 get b, c2 get a, c3 get -'],
   ['unknown', undefined, 'c1 put a, c1 del -, c1 put b, c1 get -'],
   ['unknown', undefined, 'c1 put a, c1 put b, c1 put a, c1 get b'],
-  ['unknown', undefined, 'c1 put a, c1 get z'],
+  ['invalid', 'nobody', 'c1 put a, c1 get z'],
 ])('a history that is not linearizable is %s (%s): %s', (verdict, kind, steps) => {
   const found = sessionsChecker.check(historyOf(steps.split(', ')), { timeMs: 5000, configurations: 100_000 })
   expect([found.verdict, found.kind]).toEqual([verdict, kind])

@@ -11,4 +11,4 @@ test(`zones, search and exhaustive search agree on ${COUNT} random histories`, {
   expect(invalid).toBeGreaterThan(0)
 })
 
-describeComparisons(Math.ceil(COUNT / 4_000), SEED)
+describeComparisons(Math.ceil(COUNT / 100), SEED)

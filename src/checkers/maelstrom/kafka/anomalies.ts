@@ -1,4 +1,5 @@
 /** Finds the anomalies that make a kafka run invalid in Maelstrom, and the near relatives that Maelstrom lets pass. */
+import type { HistoryOperation } from '../../../history/operation-pairing.ts'
 import { addToGroup } from '../../../util/group-by.ts'
 import { clientOf, describeEntry, describeKey, describeMessage, type Finding, type Findings, offsetToEdn } from './findings.ts'
 import { indexOf, type KafkaHistory, type KeyLog, type LogEntry, type Message } from './kafka-history.ts'
@@ -70,9 +71,9 @@ export function checkLog(log: KeyLog, anomalies: Anomalies, gaps: Gaps): void {
  */
 export function checkDelivery({ acknowledged, sends }: KafkaHistory, anomalies: Anomalies): LogEntry[] {
   const highestPolled = new Map<KeyLog, LogEntry>()
-  const lastFinalAssign = new Map<string, number>()
+  const lastFinalAssign = new Map<string, HistoryOperation>()
   for (const one of acknowledged) {
-    if (one.f === 'assign' && one.operation.invoke.final) for (const key of one.keys) lastFinalAssign.set(key, one.operation.begin)
+    if (one.f === 'assign' && one.operation.invoke.final) for (const key of one.keys) lastFinalAssign.set(key, one.operation)
     if (one.f !== 'poll') continue
     for (const entries of one.lists.values()) {
       for (const entry of entries)
@@ -94,12 +95,13 @@ export function checkDelivery({ acknowledged, sends }: KafkaHistory, anomalies: 
         details,
       }))
     }
-    if (operation.end > (lastFinalAssign.get(log.key) ?? -1)) undecided.push(entry)
+    const assign = lastFinalAssign.get(log.key)
+    if (operation.end > (assign?.begin ?? -1)) undecided.push(entry)
     else
       anomalies.add('unseen', () => ({
         why: `${unpolled()}, not even in the final phase`,
         missed: true,
-        operations: [operation, later?.operation],
+        operations: [operation, later?.operation, assign, acknowledged.findLast(({ f }) => f === 'poll')?.operation],
         details,
       }))
   }
@@ -183,7 +185,7 @@ function describeStep(from: LogEntry, to: LogEntry, when: string): Finding {
 export function describeSendOrder(earlier: LogEntry, later: LogEntry): Finding {
   return {
     why: `${clientOf(later.operation)}'s send to ${describeKey(later.log)} got offset ${later.offset}, although a send by ${clientOf(earlier.operation)} had got offset ${earlier.offset} before it began`,
-    operations: [earlier.operation, later.operation],
+    operations: [earlier.operation, later.operation, later.operation.outcome === 'ok' ? null : later.message.firstPoll],
     details: { key: later.log.key, values: [earlier.message.value, later.message.value], delta: indexOf(later) - indexOf(earlier) },
   }
 }

@@ -21,10 +21,20 @@ function inHistoryOrder<T extends { readonly operation: HistoryOperation }>(item
   return events.sort((a, b) => a.at - b.at)
 }
 
+/** Returns the acknowledged sends, and those of unknown outcome whose message was polled. */
+function appliedSends({ sends, logs }: KafkaHistory): LogEntry[] {
+  const polled = [...logs.values()].flatMap(({ ordered }) => ordered)
+  const unanswered = polled.flatMap((entry) => {
+    const [operation, other] = entry.message.sends
+    return operation?.outcome === 'info' && other === undefined ? [{ ...entry, operation }] : []
+  })
+  return [...sends, ...unanswered]
+}
+
 /** A send that begins after another was acknowledged must get a higher offset, whichever clients made them. */
-export function checkSendOrder({ sends }: KafkaHistory, gaps: Gaps): void {
+export function checkSendOrder(history: KafkaHistory, gaps: Gaps): void {
   const highest = new Map<string, LogEntry>()
-  for (const { item, isEnd } of inHistoryOrder(sends)) {
+  for (const { item, isEnd } of inHistoryOrder(appliedSends(history))) {
     const earlier = highest.get(item.log.key)
     if (earlier === undefined || item.offset > earlier.offset) {
       if (isEnd) highest.set(item.log.key, item)
@@ -33,8 +43,9 @@ export function checkSendOrder({ sends }: KafkaHistory, gaps: Gaps): void {
 }
 
 /** Every client of the final phase must reach the end of every log. Maelstrom is content if one of them does. */
-export function checkFinalPolls({ acknowledged, sends }: KafkaHistory, gaps: Gaps): void {
-  const finals = acknowledged.filter(({ operation }) => operation.invoke.final)
+export function checkFinalPolls(history: KafkaHistory, gaps: Gaps): void {
+  const sends = appliedSends(history)
+  const finals = history.acknowledged.filter(({ operation }) => operation.invoke.final)
   for (const operations of groupBy(finals, ({ operation }) => operation.invoke.process).values()) {
     const assign = operations.find((one) => one.f === 'assign')
     const polls = operations.filter((one) => one.f === 'poll')
@@ -44,12 +55,15 @@ export function checkFinalPolls({ acknowledged, sends }: KafkaHistory, gaps: Gap
     for (const { lists } of polls) for (const entries of lists.values()) for (const { message } of entries) seen.add(message)
     const missed = sends.find(
       ({ log, message, operation }) =>
-        !seen.has(message) && message.firstPoll !== null && operation.end < assign.operation.begin && assign.keys.has(log.key),
+        !seen.has(message) &&
+        message.firstPoll !== null &&
+        Math.min(operation.end, message.firstPoll.end) < assign.operation.begin &&
+        assign.keys.has(log.key),
     )
     if (missed === undefined) continue
     gaps.add('missed-by-one-client', () => ({
-      why: `${clientOf(lastPoll)}'s final polls of ${recordedNodeOf(lastPoll) ?? 'its node'} never returned ${describeEntry(missed)}, which was acknowledged and polled before`,
-      operations: [missed.operation, missed.message.firstPoll, lastPoll],
+      why: `${clientOf(lastPoll)}'s final polls of ${recordedNodeOf(lastPoll) ?? 'its node'} never returned ${describeEntry(missed)}, which was ${missed.operation.outcome === 'ok' ? 'acknowledged and ' : ''}polled before`,
+      operations: [missed.operation, missed.message.firstPoll, assign.operation, ...polls.map(({ operation }) => operation)],
       missed: true,
     }))
   }
@@ -83,7 +97,8 @@ export function checkCommittedOffsets({ operations, acknowledged }: KafkaHistory
       }
     } else if (one.f === 'assign') {
       const listed = offsetsInFact(operation, 'committed')
-      if (listed !== null) for (const key of one.keys) addToGroup(byKey, key, { operation, listed: listed.get(key) ?? null })
+      if (listed !== null)
+        for (const key of new Set([...one.keys, ...listed.keys()])) addToGroup(byKey, key, { operation, listed: listed.get(key) ?? null })
     }
   }
   // A poll that is still pending may have committed anything, so later answers cannot be judged.

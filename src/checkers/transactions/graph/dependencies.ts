@@ -9,10 +9,18 @@ export interface VersionOrder {
   readonly graph: Digraph
   /** Whether a read gives dependencies. */
   countsRead(step: number): boolean
+  /** Whether every other committed read gives a wr edge too. */
+  readonly showsWriter?: boolean
   /** Returns the transaction that installed a version, or NONE. */
   installerOf(version: number): number
   /** Explains an edge of `graph` in a clause that follows "because". */
   reasonFor(edge: number): string
+  /** Returns the transactions without which a history would not show an edge of `graph`. */
+  proofOf?(edge: number): readonly number[]
+  /** For a list: returns the step that read the longest list of a version's key, or NONE. */
+  longestReadOf?(version: number): number
+  /** For a list: returns a read that began after a version's append had committed, if no read contains that version. Otherwise NONE. */
+  lossOf?(version: number): number
   /** The dependencies of predicate reads, which are no steps of the table. */
   readonly predicateEdges?: readonly PredicateEdge[]
 }
@@ -41,9 +49,11 @@ export function addDataEdges(graph: Digraph, table: TransactionTable, order: Ver
   const firstRead = new IntColumn(table.versions.keyOf.length)
   const nextRead = new IntColumn(table.role.length)
   for (let step = 0; step < table.role.length; step++) {
-    if (!order.countsRead(step)) continue
+    if (!table.isCommittedRead(step)) continue
     const version = table.version.get(step)
-    graph.addEdge(order.installerOf(version), table.transactionOf.get(step), WR, step)
+    if (order.countsRead(step) || order.showsWriter === true)
+      graph.addEdge(order.installerOf(version), table.transactionOf.get(step), WR, step)
+    if (!order.countsRead(step)) continue
     nextRead.set(step, firstRead.get(version))
     firstRead.set(version, step)
   }

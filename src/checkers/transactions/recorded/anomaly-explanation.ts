@@ -31,7 +31,9 @@ const MAX_SHOWN_STEPS = 12
 export function explainAnomaly(recorded: RecordedTable, type: string, finding: Finding): ExplainedAnomaly {
   const { table, rows } = recorded
   const involved = finding.transactions.flatMap((index) => rows[index]?.transaction ?? [])
-  const witness = witnessOf(involved.flatMap(({ operations }) => operations))
+  const others = [...(finding.orderShownBy ?? []), ...finding.transactions.flatMap((index) => earlyReadersOf(recorded, index))]
+  const shown = [...involved, ...others.flatMap((index) => rows[index]?.transaction ?? [])]
+  const witness = witnessOf(shown.flatMap(({ operations }) => operations))
   const edges = finding.cycle?.edges ?? lostUpdateEdges(recorded, finding.conflictingReads ?? [])
   const everydayName = finding.isPhantom ? 'phantom' : isCausalReverse(type, edges) ? 'causal reverse' : everydayNameOf(type)
   // Adya's suffix -item means that no edge of the cycle comes from a predicate.
@@ -45,6 +47,22 @@ export function explainAnomaly(recorded: RecordedTable, type: string, finding: F
   }))
   const summary = `${names}: ${formatCyclePath(edges)}`
   return { type, summary, transactions: involved, witness, cycle: { anomaly: name, everydayName, transactions, edges } }
+}
+
+/** Returns the first readers of each write that was read before its commit was answered. They show that it had committed, and by when. */
+function earlyReadersOf({ table, rows }: RecordedTable, writer: number): number[] {
+  const readers: number[] = []
+  const knownBy = new Map<number, number>()
+  for (let step = 0; step < table.role.length; step++) {
+    const [reader, version] = [table.transactionOf.get(step), table.version.get(step)]
+    if (reader === writer || !table.isCommittedRead(step) || table.writerOf(version) !== writer) continue
+    const transaction = rows[reader]?.transaction
+    const known = knownBy.get(version) ?? rows[writer]?.transaction?.end ?? -1
+    if (transaction == null || (transaction.operations[0]?.begin ?? known) >= known) continue
+    readers.push(reader)
+    knownBy.set(version, Math.min(known, transaction.end))
+  }
+  return readers
 }
 
 /** Whether a reader saw the later of two writes that ran one after the other, and missed the earlier one. */

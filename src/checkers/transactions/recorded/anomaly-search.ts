@@ -4,6 +4,8 @@ import { dependencyGraph } from '../check-transactions.ts'
 import { explainCycle } from '../cycle-explanation.ts'
 import type { Finding, Findings } from '../findings.ts'
 import { findCycles } from '../graph/cycle-search.ts'
+import { countUnorderedKeys } from '../hidden-order.ts'
+import { findPartialViews } from '../partial-views.ts'
 import { findReadAnomalies } from '../read-anomalies.ts'
 import { type ExplainedAnomaly, explainAnomaly } from './anomaly-explanation.ts'
 import type { RecordedTable } from './recorded-table.ts'
@@ -14,11 +16,14 @@ const MAX_COMPONENTS = 1_000
 export interface AnomalySearch {
   readonly anomalies: readonly ExplainedAnomaly[]
   readonly isComplete: boolean
+  /** See `countUnorderedKeys`. */
+  readonly unorderedKeys: number
 }
 
 export function findAnomalies(recorded: RecordedTable, findings: Findings, deadlineMs: number): AnomalySearch {
   const { table, order } = recorded
   findReadAnomalies(table, findings)
+  findPartialViews(table, order, findings)
   const graph = dependencyGraph(table, order, findings.forbidden)
   const { cycles, isComplete } = findCycles(graph, findings.forbidden, deadlineMs, MAX_COMPONENTS)
   for (const { type, hops } of cycles) {
@@ -30,6 +35,7 @@ export function findAnomalies(recorded: RecordedTable, findings: Findings, deadl
   return {
     anomalies: [...findings.byType].flatMap(([type, [first]]) => (first === undefined ? [] : [explainAnomaly(recorded, type, first)])),
     isComplete,
+    unorderedKeys: countUnorderedKeys(table, order),
   }
 }
 

@@ -3,10 +3,12 @@ import type { HistoryEvent } from '../../../history/event-types.ts'
 import { pairOperations } from '../../../history/operation-pairing.ts'
 import { plural } from '../../../util/plural.ts'
 import type { CheckLimits, Verdict } from '../../checker.ts'
+import { valid } from '../../judgement.ts'
 import { dataOperations } from '../../operation-helpers.ts'
 import { withLeftOut } from '../../scope.ts'
 import { ANOMALIES_BY_SEVERITY, forbiddenBy } from '../consistency-models.ts'
 import { Findings } from '../findings.ts'
+import { describeHiddenOrder } from '../hidden-order.ts'
 import { searchRegisters } from './ambiguous-reads.ts'
 import { findAnomalies } from './anomaly-search.ts'
 import type { KeyAccess } from './key-accesses.ts'
@@ -64,10 +66,17 @@ export function checkIsolation(
   if (committed === 0) return conclude({ verdict: 'unknown', why: 'no transaction that can be judged has committed' })
   if (searches.some(({ isComplete }) => !isComplete))
     return conclude({ verdict: 'unknown', why: 'the check timed out while searching for a dependency cycle between transactions' })
-  return conclude({
-    verdict: 'valid',
-    why: `${plural(committed, 'committed transaction')}, no anomaly that ${models.join(' or ')} forbids`,
-  })
+  if (!transactions.some(hasCommittedRead))
+    return conclude({ verdict: 'unknown', why: 'no read was answered, so no write could be checked' })
+  const hiddenOrder = describeHiddenOrder(searches.reduce((sum, { unorderedKeys }) => sum + unorderedKeys, 0))
+  return conclude(valid(`${plural(committed, 'committed transaction')}, no anomaly that ${models.join(' or ')} forbids`, hiddenOrder))
+}
+
+function hasCommittedRead(transaction: RecordedTransaction): boolean {
+  const { outcome, accesses, operations } = transaction
+  if (outcome !== 'ok') return false
+  const readsRows = operations.some(({ f }) => ROW_OPERATIONS.includes(f))
+  return readsRows || accesses.some(({ isWrite }) => !isWrite) || listStepsOf(transaction).some(([name]) => name === 'r')
 }
 
 function hasCommittedSteps(transaction: RecordedTransaction): boolean {

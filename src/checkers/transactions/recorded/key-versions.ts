@@ -16,7 +16,7 @@ export interface KeyVersion extends Interval {
   readonly key: string
   readonly value: KnownValue
   readonly writer?: RecordedTransaction
-  /** For garbage: the name of a known version that has another value. */
+  /** For garbage: the name of a known version that has another value, or that was written after the read. */
   readonly claimedVersion?: string
   /** For an unidentified version: lists the writes that fit. Not set if the store named it, and only writes without an answer fit. */
   readonly candidates?: () => Candidates
@@ -42,8 +42,8 @@ export class KeyVersions {
   readonly #installable = new IntervalIndex<KeyVersion>()
   readonly #byValue: VersionsByValue = new Map()
   readonly #unnamedByValue: VersionsByValue = new Map()
-  /** By value: any write of it, also one that nobody should see. */
-  readonly #anyByValue = new Map<KnownValue, KeyVersion>()
+  /** By value: every write of it, also those that nobody should see. */
+  readonly #allByValue = new Map<KnownValue, KeyVersion[]>()
   /** By the store's name for the version, or else by the read. */
   readonly #unidentified = new Map<string | KeyAccess, KeyVersion>()
   /** The values of the acknowledged writes whose versions have no name. */
@@ -67,7 +67,7 @@ export class KeyVersions {
     this.#hasEarlierRun ||= isEarlierWrite(write.operation.invoke)
     this.#byWrite.set(write, version)
     if (writer.version !== undefined) addToGroup(this.#byName, writer.version, version)
-    if (isInstallable || !this.#anyByValue.has(comparableValue(value))) this.#anyByValue.set(comparableValue(value), version)
+    addToGroup(this.#allByValue, comparableValue(value), version)
     if (!isInstallable) return
     this.#installable.add(version)
     addByValue(this.#byValue, version)
@@ -91,11 +91,21 @@ export class KeyVersions {
     const unnamed = name === undefined ? null : this.#eliminate(read, this.#unnamedByValue)
     if (unnamed !== null) return unnamed
     const garbage: KeyVersion = { kind: 'garbage', key, value, begin: -1, end: -1 }
-    if (named.length > 0) return named.findLast((version) => mayBeEqual(version.value, value)) ?? { ...garbage, claimedVersion: name ?? '' }
+    const hadBegun = ({ writer }: KeyVersion): boolean => (writer?.operations[0]?.begin ?? -1) < operation.end
+    if (named.length > 0)
+      return (
+        named.findLast((version) => mayBeEqual(version.value, value) && hadBegun(version)) ?? { ...garbage, claimedVersion: name ?? '' }
+      )
     if (name !== undefined && read.isRow)
       return this.#remember(name, value, () => ({ ...garbage, kind: 'unidentified', end: operation.end }))
     if (name !== undefined && this.#hasEarlierRun) return { ...garbage, kind: 'unidentified' }
-    return this.#eliminate(read, this.#byValue) ?? this.#anyByValue.get(comparableValue(value)) ?? garbage
+    return this.#eliminate(read, this.#byValue) ?? this.#pickAny(value, hadBegun) ?? garbage
+  }
+
+  /** Returns a write of the value that had begun. One that may commit is preferred, since reading it may be no anomaly. */
+  #pickAny(value: KnownValue, hadBegun: (version: KeyVersion) => boolean): KeyVersion | undefined {
+    const begun = this.#allByValue.get(comparableValue(value))?.filter(hadBegun) ?? []
+    return begun.findLast(({ kind, writer }) => kind === 'final' && writer?.outcome !== 'fail') ?? begun[0]
   }
 
   /** Returns the only version that the read can have seen, an unidentified version if there are several, or null if there is none. */

@@ -7,6 +7,7 @@ import { addToGroup, groupBy } from '../../../util/group-by.ts'
 import { plural } from '../../../util/plural.ts'
 import type { Verdict } from '../../checker.ts'
 import { formatHistoryValue } from '../../explain/value-format.ts'
+import { valid } from '../../judgement.ts'
 import { witnessOf } from '../../operation-helpers.ts'
 import { withLeftOut } from '../../scope.ts'
 import { amountOf, type BalanceChange, balanceChanges, balanceOf, sumOf } from './balance-changes.ts'
@@ -15,7 +16,7 @@ import type { KeyAccess } from './key-accesses.ts'
 import { indexVersions, type KeyVersions } from './key-versions.ts'
 import type { RecordedTransaction } from './recorded-transactions.ts'
 
-type TotalVerdict = Pick<Verdict, 'verdict' | 'why' | 'witness' | 'leftOut'>
+type TotalVerdict = Pick<Verdict, 'verdict' | 'why' | 'witness' | 'leftOut' | 'notRuledOut'>
 
 /** The balances of some accounts at one moment within the interval. */
 interface Reading extends Interval {
@@ -42,6 +43,12 @@ export function judgeTotals(transactions: readonly RecordedTransaction[], deadli
   const final = finalReading(transactions, changes)
   const readings = final === null ? totals : [...totals, final]
   const keysOf = ({ reads }: Reading): string[] => reads.map(({ key }) => key).sort()
+  /** The final reads count as a reading only beside the transactions that make their keys accounts. */
+  const namers = (): RecordedTransaction[] => {
+    const unnamed = new Set(accounts)
+    const keysNamedBy = (one: RecordedTransaction): string[] => [...totalsOf(one).flatMap(keysOf), ...transferredKeys(one)]
+    return transactions.filter((one) => one.outcome === 'ok' && keysNamedBy(one).filter((key) => unnamed.delete(key)).length > 0)
+  }
   let judged = 0
   let overlapped = 0
   let lastSum: Big | null = null
@@ -56,7 +63,8 @@ export function judgeTotals(transactions: readonly RecordedTransaction[], deadli
       const expected = sum === null ? null : ledger.expectedSum(reading, sum)
       if (reading !== final && ledger.overlapsDeposit(reading)) overlapped += 1
       if (sum === null || expected === null) continue
-      if (!sum.eq(expected)) return wrongSum(reading, sum, expected)
+      if (!sum.eq(expected))
+        return wrongSum(reading, sum, expected, [...ledger.depositorsBefore(reading), ...(reading === final ? namers() : [])])
       judged += 1
       if (reading === final) lastSum = sum
     }
@@ -74,7 +82,7 @@ export function judgeTotals(transactions: readonly RecordedTransaction[], deadli
       ? []
       : [`${plural(overlapped, 'total is', 'totals are')} not judged, because another write changed the sum at the same time`]
   const why = `the sum of the accounts was correct in ${checked}${describeDeposits(changes, totals)}`
-  return withLeftOut<TotalVerdict>({ verdict: 'valid', why, witness: [] }, leftOut)
+  return withLeftOut<TotalVerdict>(valid(why, lastSum === null ? 'the final sum was not read at one moment' : undefined), leftOut)
 }
 
 /** Names the writes that changed the sum after the first transfer or total. Earlier writes only opened the accounts. */
@@ -91,11 +99,15 @@ function describeDeposits(changes: ReadonlyMap<string, readonly BalanceChange[]>
   return `; ${writes} ${later.every(({ outcome }) => outcome === 'ok') ? 'changed' : 'may have changed'} it`
 }
 
-function wrongSum({ name, reads }: Reading, sum: Big, expected: Big): TotalVerdict {
+function wrongSum({ name, reads }: Reading, sum: Big, expected: Big, others: readonly RecordedTransaction[]): TotalVerdict {
   const shown = reads.slice(0, MAX_SHOWN_BALANCES).map(({ key, value }) => `${formatHistoryValue(key)} ${formatHistoryValue(value)}`)
   const balances = `${shown.join(', ')}${reads.length > shown.length ? ', …' : ''}`
   const why = `${name} found ${sum.toFixed()} in the accounts, but they must hold ${expected.toFixed()}: ${balances}`
-  return { verdict: 'invalid', why, witness: witnessOf(reads.map(({ operation }) => operation)) }
+  return {
+    verdict: 'invalid',
+    why,
+    witness: witnessOf([...others.flatMap(({ operations }) => operations), ...reads.map(({ operation }) => operation)]),
+  }
 }
 
 /** Follows the sum of one set of accounts through the history. */
@@ -115,6 +127,10 @@ class Ledger {
     }
     this.#deposits = indexIntervals(deposits)
     this.#versionsOf = versionsOf
+  }
+
+  depositorsBefore({ end }: Reading): RecordedTransaction[] {
+    return this.#deposits.items.slice(0, this.#deposits.countBefore(end)).flatMap(({ changes }) => changes[0]?.writer ?? [])
   }
 
   overlapsDeposit({ begin, end }: Reading): boolean {

@@ -1,5 +1,6 @@
 /** The SQL of the commands `pay` and `balances`. `modes/postgres/bank.ts` describes the bank. */
-import { ACCOUNTS, CUSTOMERS, OPENING_BALANCE, type Payment, validatePayment } from '../../../modes/postgres/bank.ts'
+import { ACCOUNTS, CUSTOMERS, OPENING_BALANCE } from '../../../models/bank.ts'
+import { type Payment, validatePayment } from '../../../modes/postgres/bank.ts'
 import type { Outcome } from '../types.ts'
 import type { Connection } from './connection.ts'
 

@@ -30,7 +30,8 @@ export function parseCoordinationAnswer(
     case 'holder':
       if (!isCount(token) || (value !== null && typeof value !== 'string'))
         return 'answered "holder" without a "value" (the client, or null) and the newest "token" (0 if there was none)'
-      return { outcome: 'ok', value: value === null ? 'none' : `${value}, token ${token}`, facts: { token } }
+      if (value === null) return { outcome: 'ok', value: 'none', facts: { token } }
+      return { outcome: 'ok', value: `${value}, token ${token}`, facts: { token, holder: value } }
     case 'take':
       if (value === null) return { outcome: 'ok', value: 'none' }
       if (typeof value === 'string' && mayOmitReceipt) return { outcome: 'ok', facts: { text: value } }

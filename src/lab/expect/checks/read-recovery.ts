@@ -1,6 +1,6 @@
 /** The check `read-recovers`: every running copy of the application answers the read again, without a restart. */
 import type { Verdict } from '../../../checkers/checker.ts'
-import { valid } from '../../../checkers/operation-helpers.ts'
+import { valid } from '../../../checkers/judgement.ts'
 import { nothingJudged, withNotes } from '../../../checkers/scope.ts'
 import { appIds } from '../../../protocol/application/app-spec.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'

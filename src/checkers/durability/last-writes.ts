@@ -1,0 +1,75 @@
+/** Selects the writes of a key that can show in its last read. */
+import type Big from 'big.js'
+import { computeDecimal, parseDecimal } from '../../util/decimal.ts'
+import { unsequencedSendsOf } from '../explain/duplicate-writes.ts'
+import { isMutation, type KvOperation, type RegisterValue } from '../linearizability/register-model.ts'
+
+export interface LastWrites {
+  readonly read: KvOperation
+  /** The value that the writes must give. */
+  readonly value: RegisterValue
+  /** The puts, deletes and cas that no acknowledged one has certainly replaced. */
+  readonly overwrites: readonly KvOperation[]
+  /** The adds, appends and muls of which that holds. */
+  readonly changes: readonly KvOperation[]
+  /** Whether no overwrite was acknowledged before the read, so that the key's initial value may show. */
+  readonly mayBeInitial: boolean
+}
+
+export function lastWritesOf(writes: readonly KvOperation[], read: KvOperation, value: RegisterValue): LastWrites {
+  const isDue = (write: KvOperation): boolean => isOverwrite(write) && write.end < read.begin
+  const replacedUntil = writes.reduce((latest, write) => (isDue(write) ? Math.max(latest, write.begin) : latest), -1)
+  const last = writes.filter(({ begin, end }) => end > replacedUntil && begin < read.end)
+  // A copy of a resent change may arrive after the overwrite that replaced it.
+  const late = writes.filter((write) => write.end < replacedUntil && isResent(write)).map(asOptional)
+  const changes = [...late, ...last].filter((write) => !isOverwrite(write))
+  return { read, value, overwrites: last.filter(isOverwrite), changes, mayBeInitial: replacedUntil === -1 }
+}
+
+export function isOverwrite(operation: KvOperation): boolean {
+  return isMutation(operation) && operation.step.kind !== 'change'
+}
+
+/** Returns the value that an overwrite leaves. */
+export function valueWrittenBy({ step }: KvOperation): RegisterValue {
+  return step.kind === 'swap' ? step.to : step.kind === 'write' ? step.value : null
+}
+
+export function operandOf({ step }: KvOperation): string {
+  return step.kind === 'change' ? step.operand : ''
+}
+
+export function areAll(changes: readonly KvOperation[], by: 'add' | 'append'): boolean {
+  return changes.every(({ step }) => step.kind === 'change' && step.by === by)
+}
+
+/** Parses a value as the stores' arithmetic does: rounded to its places, and 0 if absent. */
+export function numberOf(value: RegisterValue): Big | null {
+  return parseDecimal(computeDecimal(value ?? '0', 'add', '0') ?? '')
+}
+
+/** Returns 1 or -1 if the changes are adds that all move the value that way, and otherwise 0. */
+export function signOf(changes: readonly KvOperation[]): number {
+  if (!areAll(changes, 'add')) return 0
+  const signs = new Set(changes.map((add) => numberOf(operandOf(add))?.cmp(0)))
+  if (signs.has(undefined) || (signs.has(1) && signs.has(-1))) return 0
+  return signs.has(-1) ? -1 : 1
+}
+
+/** How often each change may take effect. With `resent` it is twice, but any number of times for one without a request number. */
+export type Copies = 'once' | 'twice' | 'resent' | 'any'
+
+export function isRepeatable(change: KvOperation, copies: Copies): boolean {
+  return copies === 'any' || (copies === 'resent' && isResent(change))
+}
+
+export function isResent({ operation }: KvOperation): boolean {
+  return unsequencedSendsOf(operation) > 0
+}
+
+export function asOptional(write: KvOperation): KvOperation {
+  return { ...write, open: true, end: Number.POSITIVE_INFINITY }
+}
+
+/** Null means that a search gave up. */
+export type Fit = boolean | null

@@ -1,0 +1,133 @@
+/**
+ * Searches for an execution of a sequential model that explains one object's operations. This is Lowe's just-in-time linearization (2017):
+ * it goes through the answers in order, and applies a step only when an answer forces it. `linearizability/search.ts` is the faster form
+ * for registers alone.
+ */
+import { Heap } from '../../util/heap.ts'
+import type { Spent } from './indeterminate.ts'
+
+/** An operation that must take effect between two positions of the history. */
+export interface Step {
+  readonly begin: number
+  readonly end: number
+}
+
+/** The search's position, just before an answer. */
+export interface Moment<S extends Step> {
+  /** The steps that are invoked and not yet applied, by their ends. The first one is being answered. */
+  readonly pending: readonly [S, ...S[]]
+  /** The position of that answer. An operation of unknown outcome is available if it began before. */
+  readonly now: number
+  isApplied(step: S): boolean
+}
+
+/** `step` is null if the move applies an operation of unknown outcome, of which the state keeps account. */
+export interface Move<State, S> {
+  readonly step: S | null
+  readonly state: State
+}
+
+export interface Model<State extends { readonly spent: Spent }, S extends Step> {
+  readonly initial: State
+  /** Tells apart the states that the same steps and the same `spent` can lead to. */
+  keyOf(state: State): string
+  /** Yields the possible moves, the likeliest first. It may leave out one that can as well be made later. */
+  moves(state: State, moment: Moment<S>): Iterable<Move<State, S>>
+}
+
+export type Outcome<State, S> =
+  | { readonly found: true; readonly states: readonly State[] }
+  /** No execution gets past `stuck`, which met `state`. That is certain only if the search was exhaustive. */
+  | { readonly found: false; readonly stuck: S; readonly state: State; readonly isExhaustive: boolean }
+
+interface Configuration<State, S> {
+  /** The steps that are applied and not yet answered. */
+  readonly applied: readonly S[]
+  readonly state: State
+}
+
+/** How many configurations the attempts keep at each answer. A correct history seldom needs more than the first. */
+const WIDTHS = [8, 64, 512, 4_096, 32_768]
+/** The first two attempts always run. A wider one runs if it can visit no more configurations than this. */
+const MAX_WORK = 1_000_000
+/** For each configuration that an attempt may keep, it may visit this many on the way to one answer. */
+const VISITS_PER_WIDTH = 64
+
+/** Keeps those configurations that have used the fewest operations of unknown outcome, so time and memory are linear in the steps. */
+export function searchExecution<State extends { readonly spent: Spent }, S extends Step>(
+  steps: readonly S[],
+  model: Model<State, S>,
+): Outcome<State, S> {
+  const byBegin = steps.toSorted((a, b) => a.begin - b.begin)
+  let outcome = new Attempt(model, WIDTHS[0] as number).run(byBegin)
+  for (const [at, width] of WIDTHS.slice(1).entries()) {
+    if (outcome.found || outcome.isExhaustive || (at > 0 && width * steps.length > MAX_WORK)) break
+    outcome = new Attempt(model, width).run(byBegin)
+  }
+  return outcome
+}
+
+class Attempt<State extends { readonly spent: Spent }, S extends Step> {
+  readonly #model: Model<State, S>
+  readonly #width: number
+  #isExhaustive = true
+
+  constructor(model: Model<State, S>, width: number) {
+    this.#model = model
+    this.#width = width
+  }
+
+  run(byBegin: readonly S[]): Outcome<State, S> {
+    let frontier: Configuration<State, S>[] = [{ applied: [], state: this.#model.initial }]
+    const unanswered: S[] = []
+    let invoked = 0
+    for (const answered of byBegin.toSorted((a, b) => a.end - b.end)) {
+      for (let next = byBegin[invoked]; next !== undefined && next.begin < answered.end; next = byBegin[++invoked])
+        unanswered.splice(unanswered.findLastIndex(({ end }) => end <= next.end) + 1, 0, next)
+      const { state } = frontier[0] as Configuration<State, S>
+      frontier = this.#passAnswer(frontier, unanswered)
+      if (frontier.length === 0) return { found: false, stuck: answered, state, isExhaustive: this.#isExhaustive }
+      unanswered.shift()
+    }
+    return { found: true, states: frontier.map(({ state }) => state) }
+  }
+
+  /** Returns the configurations in which the first of `unanswered` is applied. */
+  #passAnswer(frontier: readonly Configuration<State, S>[], unanswered: readonly S[]): Configuration<State, S>[] {
+    const answered = unanswered[0] as S
+    const passed: Configuration<State, S>[] = []
+    const maxVisits = this.#width * VISITS_PER_WIDTH
+    const seen = new Set<string>()
+    const open = new Heap<{ readonly configuration: Configuration<State, S>; readonly depth: number }>()
+    const add = (configuration: Configuration<State, S>, depth: number): void => {
+      const key = this.#keyOf(configuration, unanswered)
+      // Among equally cheap configurations the deepest comes first, so that a long chain of moves ends before the visits do.
+      if (seen.size < seen.add(key).size) open.push(configuration.state.spent.size - depth / (maxVisits + 1), { configuration, depth })
+    }
+    for (const configuration of frontier) add(configuration, 0)
+    for (let visits = 0; passed.length < this.#width && visits < maxVisits; visits++) {
+      const visited = open.pop()?.item
+      if (visited === undefined) break
+      const { applied, state } = visited.configuration
+      if (applied.includes(answered)) {
+        passed.push({ applied: applied.filter((step) => step !== answered), state })
+        continue
+      }
+      const pending = unanswered.filter((step) => !applied.includes(step)) as [S, ...S[]]
+      const isApplied = (step: S): boolean => step.end < answered.end || applied.includes(step)
+      let moves = 0
+      for (const { step, state: next } of this.#model.moves(state, { pending, now: answered.end, isApplied })) {
+        if (++moves > this.#width) this.#isExhaustive = false
+        if (moves > this.#width) break
+        add({ applied: step === null ? applied : [...applied, step], state: next }, visited.depth + 1)
+      }
+    }
+    if (open.size > 0) this.#isExhaustive = false
+    return passed
+  }
+
+  #keyOf({ applied, state }: Configuration<State, S>, unanswered: readonly S[]): string {
+    const places = applied.map((step) => unanswered.indexOf(step)).sort((a, b) => a - b)
+    return `${places.join()} ${state.spent.hash} ${this.#model.keyOf(state)}`
+  }
+}

@@ -1,0 +1,61 @@
+/** Reads from a history what each answer says about its lock. */
+import type { HistoryOperation } from '../../history/operation-pairing.ts'
+import { durationMsOf } from '../../models/operations.ts'
+import type { Step } from '../execution/search.ts'
+import { clientNameOf } from '../explain/value-format.ts'
+
+export const LEASE_OPERATIONS: readonly string[] = ['lock', 'renew', 'unlock']
+/** A service that counts whole milliseconds may end a lease this much early. */
+export const CLOCK_TICK_MS = 1
+
+export interface LockStep extends Step {
+  readonly operation: HistoryOperation
+  readonly lock: string
+  readonly token: number
+  /** `refusal` reports the newest token. `write` succeeded with this token as its fence. */
+  readonly kind: 'lock' | 'renew' | 'unlock' | 'holder' | 'refusal' | 'write'
+  readonly client: string
+  /** Whether the times are the service's own. If not, they are bounds on the history's clock. */
+  readonly isExact: boolean
+  /** The earliest and the latest time at which the step took effect. */
+  readonly fromMs: number
+  readonly atMs: number
+  /** The earliest end of the lease that a `lock` or `renew` began. NaN if the history does not tell. */
+  readonly untilMs: number
+}
+
+/** Returns no step for an operation that tells nothing about a lock. */
+export function lockStepsOf(operation: HistoryOperation): LockStep[] {
+  const { key, invoke, completion, begin, end } = operation
+  const { lock = key, token, atMs, untilMs } = completion?.facts ?? {}
+  const kind = kindOf(operation)
+  if (kind === null || typeof lock !== 'string' || typeof token !== 'number') return []
+  const step = { operation, begin, end, lock, token, kind, client: clientNameOf(invoke) }
+  if (atMs !== undefined) return [{ ...step, isExact: true, fromMs: Number(atMs), atMs: Number(atMs), untilMs: Number(untilMs) }]
+  const fromMs = requestMsOf(operation)
+  const answerMs = Math.ceil((completion?.time ?? 0) / 1e6)
+  return [{ ...step, isExact: false, fromMs, atMs: answerMs, untilMs: fromMs + leaseMsOf(operation) - CLOCK_TICK_MS }]
+}
+
+function kindOf({ f, outcome, completion }: HistoryOperation): LockStep['kind'] | null {
+  if (outcome === 'info') return null
+  if (f === 'lock' || f === 'renew' || f === 'unlock' || f === 'holder') return outcome === 'ok' ? f : 'refusal'
+  // A rejected write reports the token that it was sent with, and not the newest one.
+  return outcome === 'ok' && completion?.facts?.lock !== undefined ? 'write' : null
+}
+
+export function requestMsOf({ invoke }: HistoryOperation): number {
+  return Math.floor(invoke.time / 1e6)
+}
+
+/** Returns NaN if the request has no duration. */
+export function leaseMsOf({ invoke }: HistoryOperation): number {
+  return durationMsOf(String(invoke.value)) || Number.NaN
+}
+
+/** Returns whom an answer names as the holder: null for nobody, and undefined if it does not say. */
+export function namedHolderOf({ operation: { completion } }: LockStep): string | null | undefined {
+  if (completion?.value === 'none') return null
+  const holder = completion?.facts?.holder
+  return holder === undefined ? undefined : String(holder)
+}

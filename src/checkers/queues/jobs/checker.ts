@@ -1,0 +1,129 @@
+import type { HistoryEvent } from '../../../history/event-types.ts'
+import type { HistoryOperation } from '../../../history/operation-pairing.ts'
+import { LENGTH_FACT } from '../../../models/job-queue.ts'
+import { plural } from '../../../util/plural.ts'
+import type { Checker, Verdict } from '../../checker.ts'
+import { searchExecution } from '../../execution/search.ts'
+import { unsequencedSendsOf } from '../../explain/duplicate-writes.ts'
+import { describeClient, describeOperation } from '../../explain/violation-phrases.ts'
+import { EXPLAINED, invalid, type Judgement, judgeAll, judgeEach, undecided, valid } from '../../judgement.ts'
+import { dataOperations } from '../../operation-helpers.ts'
+import { countKinds, withLeftOut } from '../../scope.ts'
+import { judgeJob } from './delivery-rules.ts'
+import {
+  deliveryOf,
+  describeJob,
+  factOf,
+  finishersOf,
+  isAcknowledged,
+  type Job,
+  type QueueHistory,
+  queueHistoryOf,
+} from './job-histories.ts'
+import type { QueueStep } from './job-steps.ts'
+import { describeOverlookedJob, judgeLastEmptyTake, judgeLengths } from './loss-rules.ts'
+import { QueueModel, type QueueState } from './queue-model.ts'
+
+/** Checks one queue of jobs against the model in `queue-model.ts`. Times are those that the queue reported, or bounds for a user's service. */
+export const jobQueueChecker: Checker = {
+  name: 'queue',
+  help: 'with push, take and done, a confirmed job is redelivered until a worker finishes it, to one worker at a time',
+  check(history) {
+    const { operations, counts } = dataOperations(history)
+    const queue = queueHistoryOf(operations)
+    return withLeftOut<Verdict>({ ...judgeQueue(queue), ...counts }, describeUnseenJobs(queue))
+  },
+}
+
+export function isUnusedQueue(history: readonly HistoryEvent[]): boolean {
+  return !history.some(({ type, f, facts }) => type === 'ok' && (f === 'push' || f === 'done' || facts?.job !== undefined))
+}
+
+/** The facts that the check needs of each answer. A `take` without a job needs only its time. */
+const NEEDED_FACTS: Readonly<Record<string, readonly string[]>> = {
+  push: ['job'],
+  take: ['atMs', 'receipt', 'untilMs'],
+  queue: [LENGTH_FACT],
+}
+
+function lacksFacts(operation: HistoryOperation): boolean {
+  const isEmptyTake = operation.f === 'take' && factOf(operation, 'job') === undefined
+  const needed = isEmptyTake ? ['atMs'] : (NEEDED_FACTS[operation.f] ?? [])
+  return isAcknowledged(operation) && needed.some((name) => factOf(operation, name) === undefined)
+}
+
+function judgeQueue(queue: QueueHistory): Judgement {
+  const unclear = queue.operations.filter(lacksFacts).map(({ f }) => f)
+  if (unclear.length > 0) return undecided(`${countKinds(unclear)} lack the job, receipt, time or length that the lab records in "facts"`)
+  const judgement = judgeAll(
+    () => judgeEach(queue.jobs, (job) => judgeJob(job, queue)),
+    () => judgeLastEmptyTake(queue),
+    () => judgeLengths(queue),
+    () => judgeExecution(queue),
+  )
+  return judgement.verdict === 'valid' ? summarize(queue) : judgement
+}
+
+/** A receipt that no answer showed needs a take of unknown outcome, which the model's search does not count. */
+function judgeGuessedReceipts(queue: QueueHistory, freeTakes: number): Judgement {
+  const guessed = queue.jobs.filter((job) => {
+    const finishers = finishersOf(job, queue)
+    return finishers.length > 0 && finishers.every((done) => deliveryOf(job, done) === undefined)
+  })
+  const unsure = guessed.find(({ dones }, at) => at >= freeTakes || !dones.some(isAcknowledged))
+  if (queue.isResumed || unsure === undefined) return EXPLAINED
+  return undecided(`${describeJob(unsure)}, may be lost, or done with a receipt that no answer showed`)
+}
+
+function judgeExecution(queue: QueueHistory): Judgement {
+  const model = new QueueModel(queue)
+  const outcome = searchExecution(model.steps, model)
+  if (outcome.found) {
+    const best = outcome.states.find((state) => state.missing === null) ?? (outcome.states[0] as QueueState)
+    const { missing } = best
+    if (missing === null) return judgeGuessedReceipts(queue, queue.indeterminateTakes.length - model.takesUsedIn(best))
+    const excuse = 'a "take" operation with an unknown outcome may have received it'
+    return undecided(`${describeJob(missing)}, is missing, but it may not be lost: ${excuse}`)
+  }
+  const why = explain(outcome.stuck, outcome.state)
+  if (queue.operations.some((operation) => unsequencedSendsOf(operation) > 0))
+    return undecided(`${why}, unless the network repeated a request that had no request number`)
+  if (!outcome.isExhaustive) return undecided(`${why}, unless requests of unknown outcome explain that; there are too many to try`)
+  return invalid(why, queue.operations)
+}
+
+function explain(step: QueueStep, { length, free }: QueueState): string {
+  const { operation } = step
+  if ('job' in step) return `no order of the requests lets ${describeOperation(operation)} succeed with ${describeJob(step.job)}`
+  if (step.kind === 'length')
+    return `${describeClient(operation.invoke)} saw ${plural(step.value, 'job')} in the queue, but the earlier answers leave ${length}`
+  if (free?.item == null) return `${describeClient(operation.invoke)} found no job in the queue, but its length had shown one more`
+  return describeOverlookedJob(free.item.job, operation)
+}
+
+function summarize({ jobs, unseenPushes }: QueueHistory): Judgement {
+  const count = (holds: (job: Job) => boolean): number => jobs.filter(holds).length
+  const put = count(({ pushes }) => pushes.some(isAcknowledged))
+  const delivered = count(({ deliveries }) => deliveries.length > 0)
+  if (put + delivered === 0) return undecided('no job was enqueued, so none could be lost')
+  // No push was acknowledged, so the delivered jobs came from an earlier run or from pushes with unknown outcome.
+  if (put === 0) return valid(`${plural(delivered, 'job')} delivered, never to two workers at once; no push was confirmed in this run`)
+  const done = count(({ dones }) => dones.some(isAcknowledged))
+  const redelivered = count(({ deliveries }) => deliveries.length > 1)
+  const repeated = redelivered === 0 ? '' : `; ${redelivered} redelivered after a timeout`
+  const left = count(({ dones }) => dones.length === 0)
+  const doubt = `only the length shows the ${plural(left, 'job')} left, and a push of unknown outcome may stand in for a lost one`
+  return valid(
+    `${plural(put, 'job')} enqueued, ${done} done, none lost${repeated}`,
+    left > 0 && unseenPushes.length > 0 ? doubt : undefined,
+  )
+}
+
+/** Counts the acknowledged jobs whose loss no answer could show: they never came out, and nobody looked into the queue after their push. */
+function describeUnseenJobs({ jobs, emptyTakes, lengths }: QueueHistory): string[] {
+  const lastLook = Math.max(emptyTakes.at(-1)?.begin ?? -1, lengths.at(-1)?.begin ?? -1)
+  const unseen = jobs.filter(({ pushes: [push], deliveries, dones }) => {
+    return push?.outcome === 'ok' && push.end > lastLook && deliveries.length === 0 && !dones.some(isAcknowledged)
+  })
+  return unseen.length === 0 ? [] : [`${plural(unseen.length, 'job')} never reached a worker, and no later read of the queue was answered`]
+}

@@ -1,0 +1,144 @@
+/** A queue of jobs with leases and receipts, as a sequential state machine. */
+import type { HistoryOperation } from '../../../../src/history/operation-pairing.ts'
+import { factOf, possible, type Reference, succeeded } from '../reference.ts'
+import { JOB_FAULTS, jobStore } from './job-store.ts'
+import { durationOf } from './leases.ts'
+
+interface Job {
+  readonly text: string
+  /** Null after a push of unknown outcome, until an answer shows the number. */
+  readonly id: number | null
+  readonly isAcknowledged: boolean
+  readonly isDone: boolean
+  /** The receipt of the latest delivery, if that was answered. */
+  readonly receipt: string | null
+  /** The earliest and the latest end of the last lease that an answer reported. */
+  readonly untilMs: number
+  readonly freeMs: number
+  /** Set if the latest delivery has an unknown outcome: its duration, and the times of the empty takes that it explains. */
+  readonly hiding: { readonly forMs: number; readonly emptyAtMs: readonly number[] } | null
+  /** Whether a take was empty while the job was free, so that the job must be delivered later. */
+  readonly isOverlooked: boolean
+  /** The position of the answer since which nothing has shown that the job is still there. */
+  readonly unseenSince: number | null
+}
+
+/** Both lists are sorted, so that the search recognises a state that it has reached in another order. */
+interface Queue {
+  readonly jobs: readonly Job[]
+  readonly receipts: readonly string[]
+}
+
+const UNTOUCHED = { isDone: false, receipt: null, untilMs: 0, freeMs: 0, hiding: null, isOverlooked: false }
+
+const has = ({ completion }: HistoryOperation, name: string): boolean => completion?.facts?.[name] !== undefined
+const open = ({ jobs }: Queue): Job[] => jobs.filter(({ isDone }) => !isDone)
+
+function changed(queue: Queue, job: Job, change: Partial<Job>, ...receipts: string[]): Queue {
+  const jobs = queue.jobs.map((other) => (other === job ? { ...job, ...change } : other))
+  return { jobs, receipts: [...queue.receipts, ...receipts].sort() }
+}
+
+function mayHaveId({ jobs }: Queue, job: Job, id: number): boolean {
+  return job.id === null ? jobs.every((other) => other.id !== id) : job.id === id
+}
+
+function push(queue: Queue, operation: HistoryOperation): Queue[] {
+  const isAcknowledged = operation.outcome === 'ok'
+  const known = isAcknowledged ? { id: factOf(operation, 'job'), unseenSince: operation.end } : { id: null, unseenSince: null }
+  const jobs = [...queue.jobs, { ...UNTOUCHED, ...known, text: String(operation.invoke.value), isAcknowledged }]
+  return [{ ...queue, jobs: jobs.sort((a, b) => (a.text < b.text ? -1 : 1)) }]
+}
+
+function deliver(queue: Queue, operation: HistoryOperation): Queue[] {
+  const [id, untilMs, receipt] = [factOf(operation, 'job'), factOf(operation, 'untilMs'), String(operation.completion?.facts?.receipt)]
+  if (queue.receipts.includes(receipt)) return []
+  const freeMs = has(operation, 'freeMs') ? factOf(operation, 'freeMs') : untilMs
+  return open(queue)
+    .filter((job) => job.text === operation.completion?.facts?.text && mayHaveId(queue, job, id))
+    .filter((job) => job.untilMs <= factOf(operation, 'atMs'))
+    .map((job) => changed(queue, job, { ...UNTOUCHED, id, receipt, untilMs, freeMs, unseenSince: null }, receipt))
+}
+
+function deliverUnseen(queue: Queue, { invoke }: HistoryOperation): Queue[] {
+  const hiding = { forMs: durationOf(invoke), emptyAtMs: [] }
+  return open(queue).map((job) => changed(queue, job, { receipt: null, hiding }))
+}
+
+function findEmpty(queue: Queue, operation: HistoryOperation, mayOverlook: boolean): Queue[] {
+  const atMs = factOf(operation, 'atMs')
+  const jobs = queue.jobs.map((job): Job => {
+    if (job.isDone || atMs < job.freeMs) return job
+    const missed = { ...job, unseenSince: job.isAcknowledged ? Math.max(operation.end, job.unseenSince ?? 0) : null }
+    const emptyAtMs = [...(job.hiding?.emptyAtMs ?? []), atMs]
+    if (job.hiding === null || Math.max(...emptyAtMs) - Math.min(...emptyAtMs) >= job.hiding.forMs) return { ...missed, isOverlooked: true }
+    return { ...missed, hiding: { ...job.hiding, emptyAtMs } }
+  })
+  return mayOverlook || !jobs.some(({ isOverlooked }) => isOverlooked) ? [{ ...queue, jobs }] : []
+}
+
+/** A delivery of unknown outcome may have had any new receipt of its job, and took place after the lease before it. */
+function finish(queue: Queue, operation: HistoryOperation, takesAnyReceipt: boolean): Queue[] {
+  const receipt = String(operation.invoke.value)
+  const id = Number.parseInt(receipt, 10)
+  const atMs = has(operation, 'atMs') ? factOf(operation, 'atMs') : Number.POSITIVE_INFINITY
+  const fitsUnseen = (job: Job): boolean => job.untilMs <= atMs && mayHaveId(queue, job, id) && !queue.receipts.includes(receipt)
+  const isOwn = (job: Job): boolean => takesAnyReceipt && job.id === id && queue.receipts.includes(receipt)
+  return queue.jobs
+    .filter((job) => isOwn(job) || (!job.isDone && (job.hiding === null ? job.receipt === receipt : fitsUnseen(job))))
+    .map((job) => {
+      const isSeen = operation.outcome === 'ok' || job.hiding === null || isOwn(job) || !job.isAcknowledged
+      return changed(
+        queue,
+        job,
+        { ...UNTOUCHED, id, isDone: true, isOverlooked: job.isOverlooked, unseenSince: isSeen ? null : operation.begin },
+        receipt,
+      )
+    })
+}
+
+function count(queue: Queue, operation: HistoryOperation): Queue[] {
+  if (open(queue).length !== factOf(operation, 'jobs')) return []
+  const isShown = ({ isDone, unseenSince }: Job): boolean => !isDone && unseenSince !== null && unseenSince < operation.begin
+  return [{ ...queue, jobs: queue.jobs.map((job) => (isShown(job) ? { ...job, unseenSince: null } : job)) }]
+}
+
+/** Whether there is an execution that delivers every overlooked job, and leaves the jobs as `endsWell` demands. */
+function runs(operations: readonly HistoryOperation[], endsWell: (jobs: readonly Job[]) => boolean): boolean {
+  // Only a delivery tells the service's own times from the ledger's bounds.
+  const mayOverlook = !operations.some((operation) => has(operation, 'receipt') && !has(operation, 'freeMs'))
+  const hasBounds = operations.some((operation) => has(operation, 'freeMs'))
+  const step = (queue: Queue, operation: HistoryOperation): Queue[] => {
+    if (operation.f === 'push') return push(queue, operation)
+    if (operation.f === 'done') return finish(queue, operation, hasBounds)
+    if (operation.f === 'queue') return count(queue, operation)
+    if (operation.outcome === 'info') return deliverUnseen(queue, operation)
+    return has(operation, 'receipt') ? deliver(queue, operation) : findEmpty(queue, operation, mayOverlook)
+  }
+  const effective = operations.filter(({ f, outcome }) => outcome === 'ok' || (outcome === 'info' && f !== 'queue'))
+  return possible<Queue>(effective, { jobs: [], receipts: [] }, step, ({ jobs }) => !jobs.some((job) => job.isOverlooked) && endsWell(jobs))
+}
+
+const hasExecution = (operations: readonly HistoryOperation[]): boolean => runs(operations, () => true)
+
+/** A history without an execution is a violation, whatever else it leaves open. */
+function lacksEvidence(operations: readonly HistoryOperation[]): boolean {
+  const isAnySeen = succeeded(operations, 'push', 'take').some((operation) => has(operation, 'job'))
+  let isPossible = false
+  const isAccountedFor = runs(operations, (jobs) => {
+    isPossible = true
+    return !isAnySeen || jobs.every(({ unseenSince }) => unseenSince === null)
+  })
+  return isPossible && !(isAnySeen && isAccountedFor)
+}
+
+export const JOBS: readonly Reference[] = [true, false].map((reportsTimes) => ({
+  name: reportsTimes ? "jobs with the service's times" : "jobs with the ledger's bounds",
+  // The ledger numbers the receipts itself, so none can repeat there.
+  faults: JOB_FAULTS.filter((fault) => reportsTimes || fault !== 'receipt reuse'),
+  store: (random, fault) => jobStore(random, fault, reportsTimes),
+  hasExecution,
+  // An edit can leave a `done` whose receipt only a take of unknown outcome explains.
+  maxUnknown: 0.02,
+  lacksEvidence,
+}))

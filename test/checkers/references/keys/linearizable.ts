@@ -1,0 +1,77 @@
+/** References for linearizability (Herlihy and Wing, 1990) of registers and of keys. */
+import type { HistoryOperation } from '../../../../src/history/operation-pairing.ts'
+import type { Ask, Store } from '../generated-histories.ts'
+import { attempted, possible, type Reference, resultOf, succeeded } from '../reference.ts'
+import { byKey, keyspace, type Operations } from './keyspace.ts'
+import { REGISTER_FAULTS, type RegisterOptions, registerStore } from './register-store.ts'
+import { expectedBy, READS, textOf, UPDATES, type Value, valueAfter, WRITES } from './values.ts'
+
+interface Rules extends RegisterOptions {
+  readonly name?: string
+  /** Whether the entries name no client. A history that does is taken for a lab's. */
+  readonly isAnonymous?: boolean
+  /** What a failed cas proves: the value that it reports, or only that the value was not the expected one. Default: nothing. */
+  readonly refusal?: 'value' | 'mismatch'
+  /** When the answers of `add`, `mul` and `append` prove nothing. Default: never. */
+  readonly ignoresAnswers?: 'always' | 'if all echo'
+}
+
+const echoes = (update: HistoryOperation): boolean => textOf(resultOf(update)) === textOf(update.invoke.value)
+
+/** The operations whose answer is the value of their key. */
+function showingValue(operations: Operations, { ignoresAnswers }: Rules): Operations {
+  const reads = succeeded(operations, ...READS)
+  const updates = succeeded(operations, ...UPDATES)
+  const areIgnored = ignoresAnswers === 'always' || (ignoresAnswers === 'if all echo' && updates.every(echoes))
+  return areIgnored ? reads : [...reads, ...updates]
+}
+
+/** The failed operations that tell something about the value. */
+function refusals(operations: Operations, { refusal }: Rules): Operations {
+  const failed = operations.filter(({ f, outcome }) => f === 'cas' && outcome === 'fail')
+  return failed.filter(({ completion }) => refusal === 'mismatch' || (refusal === 'value' && completion?.was !== undefined))
+}
+
+function hasExecution(operations: Operations, rules: Rules): boolean {
+  const showing = showingValue(operations, rules)
+  const effect = (held: Value, operation: HistoryOperation): Value[] => {
+    const { f, outcome, invoke, completion } = operation
+    const differs = f === 'cas' && expectedBy(invoke.value) !== held
+    if (outcome === 'fail') return differs && (rules.refusal === 'mismatch' || completion?.was === held) ? [held] : []
+    const after = valueAfter(held, f, invoke.value)
+    if (differs || after === undefined) return []
+    return showing.includes(operation) && textOf(resultOf(operation)) !== after ? [] : [after]
+  }
+  const judged = new Set([...attempted(operations, ...WRITES), ...showing, ...refusals(operations, rules)])
+  return byKey([...judged]).every((ofKey) => possible(ofKey, rules.initial ?? null, effect))
+}
+
+/** Writes alone fit any order. */
+function lacksEvidence(operations: Operations, rules: Rules): boolean {
+  // An answer that is both the argument and the new value is taken for the new value.
+  const { ignoresAnswers, ...answering } = rules
+  if (ignoresAnswers === 'if all echo' && hasExecution(operations, answering)) return lacksEvidence(operations, answering)
+  const observations = [...showingValue(operations, rules), ...succeeded(operations, 'cas'), ...refusals(operations, rules)]
+  const everyWriteFailed = attempted(operations, ...WRITES).length === 0 && operations.some(({ f }) => WRITES.includes(f))
+  return observations.length === 0 && !everyWriteFailed
+}
+
+function withoutClients(store: Store): Store {
+  const unnamed = (ask: Ask): Ask => ({ ...ask, ...({ client: undefined } as object) })
+  return { ...store, last: (store.last ?? []).map(unnamed), ask: (client) => unnamed(store.ask(client)) }
+}
+
+export function linearizable(rules: Rules): Reference {
+  return {
+    name: rules.name ?? [...new Set(rules.kinds)].join(' '),
+    faults: REGISTER_FAULTS,
+    store(random, fault) {
+      const store = keyspace({ read: rules.kinds[0] }, random, () => registerStore(rules, random, fault))
+      return rules.isAnonymous ? withoutClients(store) : store
+    },
+    hasExecution: (operations) => hasExecution(operations, rules),
+    lacksEvidence: (operations) => lacksEvidence(operations, rules),
+    // Echoed arguments are unknown unless a read shows a value that only an update can have made.
+    maxUnknown: rules.ignoresAnswers === 'if all echo' ? (rules.answers?.includes('argument') ? 0.3 : 0.04) : 0,
+  }
+}
