@@ -96,7 +96,7 @@ export const PROFILES = {
   nfs: {
     sizes: [1],
     read: () => 'ls',
-    write: (i) => `create f${i % 4}`,
+    write: (i) => `create f${i}`,
     names: { FILE: 'f', CLIENT: 'c0' },
     opening: ['create f', 'write f 0 x', 'close f'],
   },

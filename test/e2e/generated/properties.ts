@@ -93,11 +93,13 @@ function badge(run: LabRun): string[] {
   const mayServeWrites = puts > 0 || (!isAskedByNode(plan.mode) && (servesLoad(run) || (gets > 0 && namesFailedWrites(status))))
   // The manual calls this case unhealthy from the faults alone, although a lone node may still serve its share of the keys.
   const isProbeOutOfReach = status.actual.includes('which answers the probe') && 2 * (gets + puts) < lines.gets.length + lines.puts.length
+  // A protocol's probe asks for one key, and served clients cannot raise the health.
+  const isProbeSilent = !isAskedByNode(plan.mode) && status.actual.includes('no answer to the probe in') && gets < lines.gets.length
   const wasOutage = namesFailedWrites(status) && followsOutage(run)
   const agrees: Record<string, boolean> = {
     healthy: servesAll,
     degraded: mayServeWrites && (!servesAll || hasFailure),
-    unhealthy: gets === 0 || puts === 0 || hasUnservedKey || isBalancerUseless || isProbeOutOfReach || wasOutage,
+    unhealthy: gets === 0 || puts === 0 || hasUnservedKey || isBalancerUseless || isProbeOutOfReach || isProbeSilent || wasOutage,
   }
   if (agrees[state] === true) return []
   return [`${gets} of ${lines.gets.length} reads and ${puts} of ${lines.puts.length} writes were served after ${describe(status)}`]
