@@ -46,9 +46,28 @@ interface Configuration<State, S> {
   readonly state: State
 }
 
-/** How many configurations the attempts keep at each answer. A correct history seldom needs more than the first. */
-const WIDTHS = [8, 64, 512, 4_096, 32_768]
-/** The first two attempts always run. A wider one runs if it can visit no more configurations than this. */
+/** The search after some number of answers. */
+interface Checkpoint<State, S> {
+  readonly answers: number
+  readonly frontier: readonly Configuration<State, S>[]
+  /** The steps that are invoked and not yet answered, by their ends. */
+  readonly unanswered: readonly S[]
+  readonly isExhaustive: boolean
+}
+
+type Failure<State, S> = Outcome<State, S> & { readonly found: false }
+
+/** How many configurations the first attempt keeps at each answer. A correct history seldom needs more. */
+const FIRST_WIDTH = 8
+const ANSWERS_PER_CHECKPOINT = 128
+/** Where that attempt gets stuck, it goes back so many checkpoints, and passes the place with a greater width. */
+const RETRIES = [
+  { checkpoints: 2, width: 64 },
+  { checkpoints: 16, width: 64 },
+  { checkpoints: 2, width: 512 },
+]
+/** The widths of the later attempts. The first always runs, and another if it can visit no more configurations than `MAX_WORK`. */
+const WIDTHS = [64, 512, 4_096, 32_768]
 const MAX_WORK = 1_000_000
 /** For each configuration that an attempt may keep, it may visit this many on the way to one answer. */
 const VISITS_PER_WIDTH = 64
@@ -58,38 +77,54 @@ export function searchExecution<State extends { readonly spent: Spent }, S exten
   steps: readonly S[],
   model: Model<State, S>,
 ): Outcome<State, S> {
-  const byBegin = steps.toSorted((a, b) => a.begin - b.begin)
-  let outcome = new Attempt(model, WIDTHS[0] as number).run(byBegin)
-  for (const [at, width] of WIDTHS.slice(1).entries()) {
-    if (outcome.found || outcome.isExhaustive || (at > 0 && width * steps.length > MAX_WORK)) break
-    outcome = new Attempt(model, width).run(byBegin)
+  const order = {
+    byBegin: steps.toSorted((a, b) => a.begin - b.begin),
+    byEnd: steps.toSorted((a, b) => a.end - b.end || a.begin - b.begin),
   }
-  return outcome
+  const run = (from: Checkpoint<State, S>, width: number, until: number) => new Attempt(model, width, from).run(order, until)
+  const start = { answers: 0, frontier: [{ applied: [], state: model.initial }], unanswered: [], isExhaustive: true }
+  const isDecided = (result: Checkpoint<State, S> | Failure<State, S>): boolean => !('stuck' in result) || result.isExhaustive
+  const checkpoints: Checkpoint<State, S>[] = []
+  let result: Checkpoint<State, S> | Failure<State, S> = start
+  while (!('stuck' in result) && result.answers < steps.length) {
+    const until: number = result.answers + ANSWERS_PER_CHECKPOINT
+    checkpoints.push(result)
+    result = run(result, FIRST_WIDTH, until)
+    for (const retry of RETRIES) if (!isDecided(result)) result = run(checkpoints.at(-retry.checkpoints) ?? start, retry.width, until)
+  }
+  for (const [at, width] of WIDTHS.entries())
+    if (!isDecided(result) && (at === 0 || width * steps.length <= MAX_WORK)) result = run(start, width, steps.length)
+  return 'stuck' in result ? result : { found: true, states: result.frontier.map(({ state }) => state) }
 }
 
 class Attempt<State extends { readonly spent: Spent }, S extends Step> {
   readonly #model: Model<State, S>
   readonly #width: number
-  #isExhaustive = true
+  readonly #from: Checkpoint<State, S>
+  #isExhaustive: boolean
 
-  constructor(model: Model<State, S>, width: number) {
+  constructor(model: Model<State, S>, width: number, from: Checkpoint<State, S>) {
     this.#model = model
     this.#width = width
+    this.#from = from
+    this.#isExhaustive = from.isExhaustive
   }
 
-  run(byBegin: readonly S[]): Outcome<State, S> {
-    let frontier: Configuration<State, S>[] = [{ applied: [], state: this.#model.initial }]
-    const unanswered: S[] = []
-    let invoked = 0
-    for (const answered of byBegin.toSorted((a, b) => a.end - b.end)) {
+  /** Goes on until the number of answers is `until`. */
+  run({ byBegin, byEnd }: Record<'byBegin' | 'byEnd', readonly S[]>, until: number): Checkpoint<State, S> | Failure<State, S> {
+    let { frontier, answers } = this.#from
+    const unanswered = [...this.#from.unanswered]
+    let invoked = answers + unanswered.length
+    for (const answered of byEnd.slice(answers, until)) {
       for (let next = byBegin[invoked]; next !== undefined && next.begin < answered.end; next = byBegin[++invoked])
         unanswered.splice(unanswered.findLastIndex(({ end }) => end <= next.end) + 1, 0, next)
       const { state } = frontier[0] as Configuration<State, S>
       frontier = this.#passAnswer(frontier, unanswered)
       if (frontier.length === 0) return { found: false, stuck: answered, state, isExhaustive: this.#isExhaustive }
       unanswered.shift()
+      answers++
     }
-    return { found: true, states: frontier.map(({ state }) => state) }
+    return { answers, frontier, unanswered, isExhaustive: this.#isExhaustive }
   }
 
   /** Returns the configurations in which the first of `unanswered` is applied. */

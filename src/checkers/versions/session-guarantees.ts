@@ -23,7 +23,15 @@ import { type SessionStep, sessionStepsOf } from './client-session-replay.ts'
 import { MissedVersions } from './missed-versions.ts'
 import { failedWritesOf, judgePhantoms } from './phantoms.ts'
 import { checkByUniqueValues } from './session-order.ts'
-import { findAncestors, hasLineage, type VersionGraph, type VersionRead, versionGraphs } from './version-graph.ts'
+import {
+  findAncestors,
+  hasLineage,
+  pathBetween,
+  type VersionGraph,
+  type VersionRead,
+  versionGraphs,
+  type WrittenVersion,
+} from './version-graph.ts'
 import { withLogIndexLineage } from './versions-from-log-index.ts'
 
 const GUARANTEES = ['read-your-writes', 'monotonic reads', 'monotonic writes', 'writes follow reads'] as const
@@ -123,6 +131,7 @@ interface Dependency {
   readonly names: readonly string[]
   /** The earlier read or write that created the dependency. */
   readonly source: HistoryOperation
+  readonly dependent: WrittenVersion
 }
 
 class KeySessionChecker {
@@ -168,11 +177,16 @@ class KeySessionChecker {
     const dependencies: Dependency[] = []
     if (after !== null) {
       this.#count('monotonic writes').judged += 1
-      dependencies.push({ guarantee: 'monotonic writes', names: unseen([after.name]), source: after.write })
+      dependencies.push({ guarantee: 'monotonic writes', names: unseen([after.name]), source: after.write, dependent: version })
     }
     if (previous !== null) {
       this.#count('writes follow reads').judged += 1
-      dependencies.push({ guarantee: 'writes follow reads', names: unseen(previous.seen), source: previous.operation })
+      dependencies.push({ guarantee: 'writes follow reads', names: unseen(previous.seen), source: previous.operation, dependent: version })
+    }
+    // A read that reflects this version also reflects those that it replaced, and so owes what they depend on.
+    for (const inherited of new Set(over.flatMap((older) => this.#dependencies.get(older) ?? []))) {
+      const names = unseen(inherited.names)
+      dependencies.push(names.length === inherited.names.length ? inherited : { ...inherited, names })
     }
     const open = dependencies.filter(({ names }) => names.length > 0)
     if (open.length > 0) this.#dependencies.set(name, open)
@@ -180,13 +194,13 @@ class KeySessionChecker {
 
   #checkDependencies(read: VersionRead): void {
     for (const name of read.seen) {
-      for (const { guarantee, names, source } of this.#dependencies.get(name) ?? []) {
+      for (const { guarantee, names, source, dependent } of this.#dependencies.get(name) ?? []) {
         const [missing] = this.#missing(read, names)
-        const write = this.#graph.versions.get(name)?.write
-        if (missing === undefined || write === undefined) continue
-        if (!this.#violatingWrites.has(`${guarantee} ${name}`)) this.#count(guarantee).broken += 1
-        this.#violatingWrites.add(`${guarantee} ${name}`)
-        this.#recordViolation(guarantee, missing, read, [write, source])
+        if (missing === undefined || this.#violatingWrites.has(`${guarantee} ${dependent.name}`)) continue
+        this.#count(guarantee).broken += 1
+        this.#violatingWrites.add(`${guarantee} ${dependent.name}`)
+        const successors = pathBetween(this.#graph, [name], dependent.name).map(({ write }) => write)
+        this.#recordViolation(guarantee, missing, read, [dependent.write, source, ...successors])
       }
     }
   }

@@ -86,19 +86,24 @@ export class QueueModel implements Model<QueueState, QueueStep> {
     if (state.free === null) return
     const latest = state.free.item
     if (latest?.next !== undefined) yield* advance(state, latest.next, moment)
+    // A delivery of unknown outcome voids the last receipt, and so uses up a `done` of unknown outcome that has it.
+    const voided = latest?.next?.needsLastReceipt === true ? latest.next : undefined
+    if (voided !== undefined && voided.group === undefined) return
+    const spent = voided?.group === undefined ? state.spent : state.spent.with(voided.group)
+    const hidden = latest === null || voided === undefined ? latest : { ...latest, next: undefined }
     for (const group of this.#takes) {
       const hider = state.spent.nextOf(group, moment.now)
       if (hider === undefined) continue
       const freeMs = take.value + Math.max(1, durationMsOf(String(hider.invoke.value))) + this.#graceMs
-      const isLast = latest !== null && latest.next === undefined
+      const isLast = hidden !== null && hidden.next === undefined
       yield {
         step: null,
         state: {
           length: state.length,
-          free: withItem(withoutFirst(state.free), freeMs, latest),
+          free: withItem(withoutFirst(state.free), freeMs, hidden),
           hidden: state.hidden + mixHash(latest?.job.id ?? 0, freeMs),
-          missing: isLast ? latest.job : state.missing,
-          spent: state.spent.with(group),
+          missing: isLast ? hidden.job : state.missing,
+          spent: spent.with(group),
         },
       }
     }

@@ -60,8 +60,8 @@ function deliver(queue: Queue, operation: HistoryOperation): Queue[] {
     .map((job) => changed(queue, job, { ...UNTOUCHED, id, receipt, untilMs, freeMs, unseenSince: null }, receipt))
 }
 
-function deliverUnseen(queue: Queue, { invoke }: HistoryOperation): Queue[] {
-  const hiding = { forMs: durationOf(invoke), emptyAtMs: [] }
+function deliverUnseen(queue: Queue, { invoke }: HistoryOperation, hasBounds: boolean): Queue[] {
+  const hiding = { forMs: durationOf(invoke) + (hasBounds ? 1000 : 0), emptyAtMs: [] }
   return open(queue).map((job) => changed(queue, job, { receipt: null, hiding }))
 }
 
@@ -69,10 +69,11 @@ function findEmpty(queue: Queue, operation: HistoryOperation, mayOverlook: boole
   const atMs = factOf(operation, 'atMs')
   const jobs = queue.jobs.map((job): Job => {
     if (job.isDone || atMs < job.freeMs) return job
-    const missed = { ...job, unseenSince: job.isAcknowledged ? Math.max(operation.end, job.unseenSince ?? 0) : null }
+    const missed = { ...job, unseenSince: job.isAcknowledged ? Math.max(operation.begin, job.unseenSince ?? 0) : null }
     const emptyAtMs = [...(job.hiding?.emptyAtMs ?? []), atMs]
     if (job.hiding === null || Math.max(...emptyAtMs) - Math.min(...emptyAtMs) >= job.hiding.forMs) return { ...missed, isOverlooked: true }
-    return { ...missed, hiding: { ...job.hiding, emptyAtMs } }
+    // A count since the first of these takes has shown that the job is hidden, and not lost.
+    return { ...(emptyAtMs.length > 1 ? job : missed), hiding: { ...job.hiding, emptyAtMs } }
   })
   return mayOverlook || !jobs.some(({ isOverlooked }) => isOverlooked) ? [{ ...queue, jobs }] : []
 }
@@ -112,7 +113,7 @@ function runs(operations: readonly HistoryOperation[], endsWell: (jobs: readonly
     if (operation.f === 'push') return push(queue, operation)
     if (operation.f === 'done') return finish(queue, operation, hasBounds)
     if (operation.f === 'queue') return count(queue, operation)
-    if (operation.outcome === 'info') return deliverUnseen(queue, operation)
+    if (operation.outcome === 'info') return deliverUnseen(queue, operation, hasBounds)
     return has(operation, 'receipt') ? deliver(queue, operation) : findEmpty(queue, operation, mayOverlook)
   }
   const effective = operations.filter(({ f, outcome }) => outcome === 'ok' || (outcome === 'info' && f !== 'queue'))

@@ -73,7 +73,9 @@ function hasExecutionFor(key: string, operations: readonly HistoryOperation[]): 
     const { [String(operation.invoke.node)]: own, ...others } = state.nodes
     if (offset === undefined) return own === undefined ? [state] : []
     const least = Math.min(own?.latest ?? 0, ...Object.values(others).map(({ lowest }) => lowest))
-    return least <= offset && offset <= state.committed + 1 ? [state] : []
+    // The offset may also be on its way up to a commit that overlaps the listing.
+    const isRising = polls.some(({ begin, end }) => begin < operation.end && operation.begin < end)
+    return (isRising || least <= offset) && offset <= state.committed + 1 ? [state] : []
   }
   // Maelstrom takes a message for lost if the final phase does not return it, even if its polls fail.
   const finalBegin = succeeded(operations, 'assign').findLast(({ invoke }) => invoke.final)?.begin ?? -1
