@@ -30,6 +30,7 @@ const HARMLESS = {
     'sim/invariants/replay-check.ts': ['float', 'floatWords'],
   },
   'it is never changed': {
+    'checkers/execution/indeterminate.ts': ['NONE'],
     'modes/dynamo/transfer/incomplete-partitions.ts': ['NONE_MERGED'],
     'runtime/node/logical-clock.ts': ['EMPTY_VECTOR'],
     'runtime/process/disk/zero-fill.ts': ['ZERO_PAGE'],

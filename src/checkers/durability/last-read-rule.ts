@@ -90,7 +90,8 @@ function judgeValue(history: KeyHistory, writes: readonly KvOperation[], value: 
   const often = isOneWay && fits(last, 'any')
   if (often === true) return doubt('which needs a write that took effect more than twice, or after its answer')
   if (twice === true || (hasResent && !isOneWay)) return doubt('which a lost write explains as well as a repeated one')
-  if ((isOneWay ? often : twice) === null) return doubt('and its writes have too many orders to try. Check "linearizable" instead')
+  if ((isOneWay ? often : twice) === null)
+    return doubt('and its writes have too many orders to try. Check "linearizable" instead, which for a file is the model kv')
   return explainChanges(history, writes, last)
 }
 

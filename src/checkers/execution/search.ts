@@ -66,9 +66,10 @@ const RETRIES = [
   { checkpoints: 16, width: 64 },
   { checkpoints: 2, width: 512 },
 ]
-/** The widths of the later attempts. The first always runs, and another if it can visit no more configurations than `MAX_WORK`. */
+/** The widths of the later attempts, which start from the beginning. */
 const WIDTHS = [64, 512, 4_096, 32_768]
-const MAX_WORK = 1_000_000
+/** All attempts together may try this many moves, and this many more for each step. A count, unlike a time, gives the same verdict anywhere. */
+const [MAX_MOVES, MOVES_PER_STEP] = [300_000, 200]
 /** For each configuration that an attempt may keep, it may visit this many on the way to one answer. */
 const VISITS_PER_WIDTH = 64
 
@@ -81,19 +82,20 @@ export function searchExecution<State extends { readonly spent: Spent }, S exten
     byBegin: steps.toSorted((a, b) => a.begin - b.begin),
     byEnd: steps.toSorted((a, b) => a.end - b.end || a.begin - b.begin),
   }
-  const run = (from: Checkpoint<State, S>, width: number, until: number) => new Attempt(model, width, from).run(order, until)
+  const budget = { moves: MAX_MOVES + MOVES_PER_STEP * steps.length }
+  const run = (from: Checkpoint<State, S>, width: number, until: number) => new Attempt(model, width, from, budget).run(order, until)
   const start = { answers: 0, frontier: [{ applied: [], state: model.initial }], unanswered: [], isExhaustive: true }
-  const isDecided = (result: Checkpoint<State, S> | Failure<State, S>): boolean => !('stuck' in result) || result.isExhaustive
+  const isOver = (result: Checkpoint<State, S> | Failure<State, S>): boolean =>
+    !('stuck' in result) || result.isExhaustive || budget.moves <= 0
   const checkpoints: Checkpoint<State, S>[] = []
   let result: Checkpoint<State, S> | Failure<State, S> = start
   while (!('stuck' in result) && result.answers < steps.length) {
     const until: number = result.answers + ANSWERS_PER_CHECKPOINT
     checkpoints.push(result)
     result = run(result, FIRST_WIDTH, until)
-    for (const retry of RETRIES) if (!isDecided(result)) result = run(checkpoints.at(-retry.checkpoints) ?? start, retry.width, until)
+    for (const retry of RETRIES) if (!isOver(result)) result = run(checkpoints.at(-retry.checkpoints) ?? start, retry.width, until)
   }
-  for (const [at, width] of WIDTHS.entries())
-    if (!isDecided(result) && (at === 0 || width * steps.length <= MAX_WORK)) result = run(start, width, steps.length)
+  for (const width of WIDTHS) if (!isOver(result)) result = run(start, width, steps.length)
   return 'stuck' in result ? result : { found: true, states: result.frontier.map(({ state }) => state) }
 }
 
@@ -101,9 +103,11 @@ class Attempt<State extends { readonly spent: Spent }, S extends Step> {
   readonly #model: Model<State, S>
   readonly #width: number
   readonly #from: Checkpoint<State, S>
+  readonly #budget: { moves: number }
   #isExhaustive: boolean
 
-  constructor(model: Model<State, S>, width: number, from: Checkpoint<State, S>) {
+  constructor(model: Model<State, S>, width: number, from: Checkpoint<State, S>, budget: { moves: number }) {
+    this.#budget = budget
     this.#model = model
     this.#width = width
     this.#from = from
@@ -140,7 +144,7 @@ class Attempt<State extends { readonly spent: Spent }, S extends Step> {
       if (seen.size < seen.add(key).size) open.push(configuration.state.spent.size - depth / (maxVisits + 1), { configuration, depth })
     }
     for (const configuration of frontier) add(configuration, 0)
-    for (let visits = 0; passed.length < this.#width && visits < maxVisits; visits++) {
+    for (let visits = 0; passed.length < this.#width && visits < maxVisits && this.#budget.moves > 0; visits++) {
       const visited = open.pop()?.item
       if (visited === undefined) break
       const { applied, state } = visited.configuration
@@ -152,6 +156,7 @@ class Attempt<State extends { readonly spent: Spent }, S extends Step> {
       const isApplied = (step: S): boolean => step.end < answered.end || applied.includes(step)
       let moves = 0
       for (const { step, state: next } of this.#model.moves(state, { pending, now: answered.end, isApplied })) {
+        this.#budget.moves--
         if (++moves > this.#width) this.#isExhaustive = false
         if (moves > this.#width) break
         add({ applied: step === null ? applied : [...applied, step], state: next }, visited.depth + 1)

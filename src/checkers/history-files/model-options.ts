@@ -17,8 +17,8 @@ export function transactionKindOf(model: string): TransactionKind | undefined {
 /** Throws UnknownCheckOption for an option that is unknown, or that the model does not take. */
 export function validateModelOptions(model: string, { consistency, assume, total }: ModelOptions): void {
   if (total !== undefined && model !== 'bank') throw new UnknownCheckOption(`total is an option of bank, not of ${model}`)
-  if (total !== undefined && !isDecimal(String(total)))
-    throw new UnknownCheckOption(`the total must be a number such as 100, not ${JSON.stringify(total)}`)
+  if (total !== undefined && !(isDecimal(String(total)) && Number(total) >= 0))
+    throw new UnknownCheckOption(`the total must be a number from 0 up, such as 100, not ${JSON.stringify(total)}`)
   const kind = transactionKindOf(model)
   if (kind !== undefined) validateCheckOptions(kind, consistency ?? [], assume)
   else if (consistency !== undefined || assume !== undefined)

@@ -63,7 +63,9 @@ interface Queue {
 function queueOf(name: string, operations: readonly HistoryOperation[], isDrain: DrainTest): Queue {
   const pushes = operations.filter((operation) => isPush(operation) && operation.outcome !== 'fail')
   const takes = operations.filter(isTake)
-  const answered = takes.filter((take) => take.outcome === 'ok' || (take.f === 'dequeue' && foundQueueEmpty(take)))
+  const answered = takes.filter(
+    (take) => take.outcome === 'ok' || ((take.f === 'dequeue' || take.completion?.error !== undefined) && foundQueueEmpty(take)),
+  )
   const pushesOf = groupBy(pushes, textOf)
   const deliveriesOf = groupBy(answered.filter(isDelivery), textOf)
   const confirmed = pushes.filter(({ outcome }) => outcome === 'ok')
