@@ -89,8 +89,13 @@ function claimPushes(jobs: readonly Job[], indeterminate: readonly HistoryOperat
   const copies = indeterminate.flatMap((push): HistoryOperation[] => Array(unknownCopiesOf(push)).fill(push))
   const byText = groupBy(copies, ({ invoke }) => invoke.value)
   const unpushed = jobs.filter(({ pushes }) => pushes.length === 0).sort((a, b) => provenAt(a) - provenAt(b))
-  for (const { pushes, deliveries } of unpushed)
-    if (deliveries[0] !== undefined) pushes.push(...(byText.get(deliveries[0].text)?.splice(0, 1) ?? []))
+  const hasUndelivered = unpushed.some(({ deliveries }) => deliveries.length === 0)
+  for (const job of unpushed) {
+    const same = job.deliveries.length === 0 ? [] : (byText.get(job.deliveries[0]?.text) ?? [])
+    // A job whose text is not known may need an earlier push of this text.
+    const at = hasUndelivered ? same.findLastIndex(({ begin }) => begin < provenAt(job)) : 0
+    job.pushes.push(...same.splice(Math.max(at, 0), 1))
+  }
   const rest = [...byText.values()].flat().sort((a, b) => a.begin - b.begin)
   // Only a receipt from an earlier run, or a guessed one, names a job that was never delivered.
   for (const { pushes, deliveries } of unpushed) if (deliveries.length === 0) pushes.push(...rest.splice(0, 1))

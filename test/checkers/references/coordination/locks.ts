@@ -23,7 +23,7 @@ interface Lock {
   readonly lease: Lease | null
   /** The earliest moment at which the last operation can have taken effect, on the history's clock. */
   readonly nowMs: number
-  /** On the service's clock: the start of the last lease, and the earliest moment of a grant of unknown outcome. */
+  /** On the service's clock: the start of the last lease or its unlock, and the earliest moment of a grant of unknown outcome. */
   readonly serviceFromMs: number
   readonly serviceNowMs: number
 }
@@ -62,6 +62,7 @@ function leased(lock: Lock, operation: HistoryOperation, token: number): Lock {
 /** A grant of unknown outcome has a token that some answer shows, or else the next one, which leaves the most room for later grants. */
 function grant(lock: Lock, operation: HistoryOperation, shownTokens: readonly number[]): Lock[] {
   const tokens = operation.outcome === 'ok' ? [factOf(operation, 'token')] : [...new Set([lock.token + 1, ...shownTokens])]
+  if (lock.lease === null && (reported(operation, 'atMs') ?? lock.serviceFromMs) < lock.serviceFromMs) return []
   const ready = lock.lease?.holder === clientOf(operation.invoke) ? [lock] : onceFree(lock, operation)
   return ready.flatMap((free) => tokens.filter((token) => token > lock.token).map((token) => leased(free, operation, token)))
 }
@@ -77,7 +78,8 @@ function step(lock: Lock, operation: HistoryOperation, shownTokens: readonly num
   if (f === 'holder' && resultOf(operation) === 'none') return onceFree(lock, operation)
   if (f === 'holder') return lease !== null && lease.holder === completion?.facts?.holder ? [lock] : []
   if (lease?.holder !== clientOf(invoke) || isExpired(lease, operation) === true) return []
-  return [f === 'renew' ? leased(lock, operation, lock.token) : { ...lock, lease: null }]
+  if (f === 'renew') return [leased(lock, operation, lock.token)]
+  return [{ ...lock, lease: null, serviceFromMs: Math.max(lock.serviceFromMs, reported(operation, 'atMs') ?? 0) }]
 }
 
 /** A refused write reports its own token, and a read or write without an answer shows nothing. */
