@@ -111,11 +111,12 @@ function plainly(history: readonly HistoryEvent[]): Record<string, number> {
   const over = new Map(done.flatMap(({ lineage }) => (lineage?.made === undefined ? [] : [[lineage.made, lineage.over ?? []] as const])))
   const reaches = (from: string, to: string): boolean => (over.get(from) ?? []).some((one) => one === to || reaches(one, to))
   const deletes = done.filter(({ f }) => f === 'del').map((event) => ({ name: event.lineage?.made ?? '', event }))
+  const reflects = (read: HistoryEvent, name: string) => read.lineage?.seen?.some((one) => one === name || reaches(one, name))
   const missing = (read: HistoryEvent, name: string): boolean => {
     const seen = read.lineage?.seen ?? []
-    if (seen.some((one) => one === name || reaches(one, name))) return false
-    if (deletes.some((one) => one.name === name)) return seen.some((one) => reaches(name, one))
-    return !deletes.some((one) => one.event.time < read.time && reaches(one.name, name))
+    if (reflects(read, name)) return false
+    if (seen.some((one) => reaches(name, one))) return true
+    return !deletes.some((one) => one.name === name || (one.event.time < read.time && reaches(one.name, name)))
   }
   const counts = { 'read-your-writes': 0, 'monotonic reads': 0, 'monotonic writes': 0, 'writes follow reads': 0 }
   for (const client of new Set(done.map((event) => event.client))) {
@@ -133,9 +134,7 @@ function plainly(history: readonly HistoryEvent[]): Record<string, number> {
       }
       const made = event.lineage?.made ?? ''
       const broken = (names: readonly string[]) =>
-        done.some(
-          (read) => read.f === 'get' && read.lineage?.seen?.includes(made) && names.some((name) => name !== made && missing(read, name)),
-        )
+        done.some((read) => read.f === 'get' && reflects(read, made) && names.some((name) => name !== made && missing(read, name)))
       if (last !== null && broken([last])) counts['monotonic writes'] += 1
       if (broken(previous)) counts['writes follow reads'] += 1
       if (event.type !== 'ok') continue
