@@ -26,7 +26,7 @@ test('they cannot leave a key absent, in whatever order', () => {
 })
 
 test('text that is no number shows the order of its appends', () => {
-  const appends = writesOf('append', 10, ';')
+  const appends = writesOf('append', 30, ';')
   const texts = appends.map(([, text]) => text).toReversed()
   expect(verdictOf([['add', '1'], ...appends], `1${texts.join('')}`)).toBe('valid')
   expect(verdictOf([['add', '1'], ...appends], `1${texts.slice(1).join('')}`)).toBe('invalid')

@@ -26,6 +26,7 @@ import {
   isResent,
   type LastWrites,
   lastWritesOf,
+  mayBeInNumber,
   operandOf,
   signOf,
   valueWrittenBy,
@@ -114,11 +115,12 @@ function isLinearizable({ read, limits }: KeyHistory, writes: readonly KvOperati
   return table.rowsByKey().every((rows) => checkKey(table, rows, budget).verdict === 'valid')
 }
 
-/** Finds an append that followed every overwrite, and whose text is nowhere in the value. */
+/** Finds an append that followed every overwrite, and whose text is nowhere in the value. Arithmetic can change only a number. */
 function findMissingAppend({ overwrites, changes, read, value }: LastWrites): KvOperation | undefined {
-  if (!areAll(changes, 'append')) return undefined
+  const areAppends = areAll(changes, 'append')
+  const lasting = changes.filter((change) => change.operation.f === 'append' && (areAppends || !mayBeInNumber(operandOf(change))))
   const overwrittenUntil = overwrites.reduce((latest, { end }) => Math.max(latest, end), -1)
-  return changes.find((append) => append.begin > overwrittenUntil && append.end < read.begin && !(value ?? '').includes(operandOf(append)))
+  return lasting.find((append) => append.begin > overwrittenUntil && append.end < read.begin && !(value ?? '').includes(operandOf(append)))
 }
 
 function describeMissingAppend({ operation }: KvOperation, read: KvOperation): string {

@@ -48,6 +48,11 @@ export function numberOf(value: RegisterValue): Big | null {
   return parseDecimal(computeDecimal(value ?? '0', 'add', '0') ?? '')
 }
 
+/** Whether the text has only characters that a decimal number can have. */
+export function mayBeInNumber(text: string): boolean {
+  return /^[\s\d.eE+-]*$/.test(text)
+}
+
 /** Returns 1 or -1 if the changes are adds that all move the value that way, and otherwise 0. */
 export function signOf(changes: readonly KvOperation[]): number {
   if (!areAll(changes, 'add')) return 0

@@ -11,6 +11,7 @@ import {
   isOverwrite,
   isRepeatable,
   type LastWrites,
+  mayBeInNumber,
   numberOf,
   operandOf,
   signOf,
@@ -20,9 +21,6 @@ import {
 /** A value that only an overwrite can lead on from, and any value once the read has happened. */
 const [DEAD_END, READ] = [Symbol('dead end'), Symbol('read')]
 type Value = RegisterValue | typeof DEAD_END | typeof READ
-
-/** Any other text can only grow by appends, so it must be a prefix of the last value. */
-const MAY_BECOME_NUMBER = /^[\s\d.eE+-]*$/
 
 interface KeyState {
   readonly value: Value
@@ -122,7 +120,8 @@ class WriteModel implements Model<KeyState, KvOperation> {
   #unlessDeadEnd(value: RegisterValue): Value {
     if (value === null || value === this.#writes.value) return value
     if (this.#writes.value === null) return DEAD_END
-    if (this.#areAppends || !MAY_BECOME_NUMBER.test(value)) return this.#writes.value.startsWith(value) ? value : DEAD_END
+    // Text that cannot become a number only grows by appends, so it must be a prefix of the last value.
+    if (this.#areAppends || !mayBeInNumber(value)) return this.#writes.value.startsWith(value) ? value : DEAD_END
     if (this.#sign === 0) return value
     const number = numberOf(value)
     return number === null || this.#number === null || number.cmp(this.#number) === this.#sign ? DEAD_END : value
