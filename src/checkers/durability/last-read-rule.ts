@@ -76,8 +76,10 @@ function judgeValue(history: KeyHistory, writes: readonly KvOperation[], value: 
   if (changes.length === 0) return fits(last, 'once') ? EXPLAINED : explainOverwrites(history, writes, value)
   const missingAppend = findMissingAppend(last)
   if (missingAppend !== undefined) return violation(history, 'lost', describeMissingAppend(missingAppend, last.read), [missingAppend])
-  if (addedSumOf(last) === null && isLinearizable(history, writes)) return EXPLAINED
-  if (fits(last, 'once') === true) return EXPLAINED
+  const isSum = addedSumOf(last) !== null
+  if (!isSum && isLinearizable(history, writes)) return EXPLAINED
+  const once = fits(last, 'once')
+  if (once === true || (once === null && isSum && isLinearizable(history, writes))) return EXPLAINED
 
   // Changes that all move the value one way leave a trace of each, however often the others are repeated.
   const isOneWay = areAll(changes, 'append') || signOf(changes) !== 0
@@ -89,9 +91,9 @@ function judgeValue(history: KeyHistory, writes: readonly KvOperation[], value: 
   const twice = fits(last, 'twice')
   if (isOneWay && (twice === true || (hasResent && fits(last, 'resent') === true))) return EXPLAINED
   const often = isOneWay && fits(last, 'any')
-  if (often === true) return doubt('which needs a write that took effect more than twice, or after its answer')
+  if (often === true && twice === false) return doubt('which needs a write that took effect more than twice, or after its answer')
   if (twice === true || (hasResent && !isOneWay)) return doubt('which a lost write explains as well as a repeated one')
-  if ((isOneWay ? often : twice) === null)
+  if (twice === null || often === null)
     return doubt('and its writes have too many orders to try. Check "linearizable" instead, which for a file is the model kv')
   return explainChanges(history, writes, last)
 }
@@ -103,7 +105,7 @@ function fits(last: LastWrites, copies: Copies): Fit {
   if (sum === null) return searchWrites(last, copies)
   const fit = fitsSum(last, sum, copies)
   const hasOrder = changes.filter(({ open }) => !open).length > sum.due.length + 1
-  return fit === true && hasOrder ? (searchWrites(last, copies) ?? true) : fit
+  return fit === true && hasOrder ? searchWrites(last, copies) : fit
 }
 
 /** The values that adds and appends answer reveal their order, which spares the search that ignores them. */
