@@ -83,16 +83,16 @@ describe('linearizability needs an answer that depends on a stored value', () =>
   })
 })
 
-describe.each<[check: string, model: string, write: Step, value: string]>([
-  ['linearizable', 'kv', ['put', 'a', '2'], '2'],
-  ['counter', 'counter', ['add', 'a', '1', { value: '2' }], '2'],
-  ['set-full', 'set-full', ['append', 'a', ',2', { value: '1,2' }], '1,2'],
-])('%s after a final read without an answer', (check, model, write, value) => {
+describe.each<[check: string, model: string, write: Step, value: string, why: string]>([
+  ['linearizable', 'kv', ['put', 'a', '2'], '2', 'the last read of a was not answered'],
+  ['counter', 'counter', ['add', 'a', '1', { value: '2' }], '2', 'no read of a followed'],
+  ['set-full', 'set-full', ['append', 'a', ',2', { value: '1,2' }], '1,2', 'no read followed the add of 2'],
+])('%s after a final read without an answer', (check, model, write, value, why) => {
   const steps: Step[] = [['put', 'a', '1'], ['get', 'a', '1'], write, failedRead('a', 'c90')]
 
   test('is unknown, although an earlier read was answered', async () => {
-    expect(inLab(check, ...steps)).toMatchObject(unknown('read'))
-    expect(await inFile(model, ...steps)).toMatchObject(unknown('read'))
+    expect(inLab(check, ...steps)).toMatchObject(unknown(why))
+    expect(await inFile(model, ...steps)).toMatchObject(unknown(why))
   })
 
   test('is valid once any client has read the key', () => {

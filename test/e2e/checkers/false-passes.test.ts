@@ -1,4 +1,4 @@
-/** Runs the histories and labs that earlier checkers judged wrongly. Each line of `runs.tsv` has the right exit codes, and a command. */
+/** Runs the histories and labs that earlier checkers judged wrongly. Each line of `runs.tsv` has the right exit code, and a command. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
@@ -13,9 +13,9 @@ const RUNS = readFileSync(join(FOLDER, 'runs.tsv'), 'utf8')
 const runsOf = (command) => RUNS.filter(([line]) => line.startsWith(command))
 const check = (...args) => runBuilt(['check', join(FOLDER, args[0]), ...args.slice(1)])
 
-test.each(everyNth(6, runsOf('check')))('%s exits with %s', async (line, exitCodes) => {
+test.each(everyNth(6, runsOf('check')))('%s exits with %s', async (line, exitCode) => {
   const { code, out } = await check(...line.split(' ').slice(1))
-  expect(exitCodes.split('|'), out).toContain(String(code))
+  expect(code, out).toBe(Number(exitCode))
 })
 
 test.each(runsOf('run'))('%s finds two holders', SLOW, async (line) => {
