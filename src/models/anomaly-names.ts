@@ -14,7 +14,7 @@ const EVERYDAY_NAMES: ReadonlyMap<string, string> = new Map([
   ['G1b', 'intermediate read'],
   ['internal', 'a transaction that contradicts itself'],
   ['lost-update', 'lost update'],
-  ['OTV', 'a transaction that is seen, and then missed'],
+  ['OTV', 'observed transaction vanishes'],
   ['fractured-read', 'fractured read'],
   ...CYCLE_SUFFIXES.flatMap((suffix): [string, string][] => [
     [`G0${suffix}`, suffix === '' ? 'dirty write' : 'writes out of order'],

@@ -15,7 +15,7 @@ import { BUILT_IN_KV, isMutation, type KvOperation, type RegisterValue } from '.
 import { SearchBudget } from '../linearizability/search-budget.ts'
 import { checkKey } from '../linearizability/single-key.ts'
 import { StepTable } from '../linearizability/step-table.ts'
-import { textsOf } from '../operation-helpers.ts'
+import { textsOf, witnessOf } from '../operation-helpers.ts'
 import { addedSumOf, fitsSum } from './added-sums.ts'
 import {
   areAll,
@@ -59,15 +59,8 @@ export function judgeLastRead(history: KeyHistory): Judgement {
     () => best,
   )
   // A proof for one sibling may leave out a write that another one needs.
-  return worst.verdict === 'invalid'
-    ? {
-        ...worst,
-        witness: invalid(
-          '',
-          [...writes, read].map(({ operation }) => operation),
-        ).witness,
-      }
-    : worst
+  if (worst.verdict !== 'invalid') return worst
+  return { ...worst, witness: witnessOf([...writes, read].map(({ operation }) => operation)) }
 }
 
 function judgeValue(history: KeyHistory, writes: readonly KvOperation[], value: RegisterValue): Judgement {

@@ -65,7 +65,7 @@ function judgeLeases(steps: readonly LockStep[], requests: readonly HistoryOpera
   if (!isResumed && searchExecution(steps, new LockModel(indeterminate, true)).found)
     return undecided(`${describeToken(stuck)}, but the history has no grant of that token. Begin it while the lock is new`)
   // After an unknown outcome a client goes on as a new process, which may be the holder or not.
-  if (indeterminate.some(({ invoke, begin }) => isProcessLabel(invoke.client ?? 'process ') && begin < stuck.end))
+  if (indeterminate.some(({ invoke, begin }) => (invoke.client === undefined || isProcessLabel(invoke.client)) && begin < stuck.end))
     return undecided(`the history does not tell who held the lock ${stuck.lock}. Give each entry the field "client"`)
   for (const excerpt of excerptsBefore(stuck, steps)) {
     const refuted = searchExecution(excerpt, model)

@@ -18,7 +18,7 @@ function transactionChecker(kind: TransactionKind): WorkloadChecker {
     const { consistencyModels, limits } = checkOptions
     const { operations, judge } = workloadOperations(history)
     const { gaps, unjudgedGaps } = findTransactionGaps(operations, kind, checkOptions)
-    const options = { kind, models: consistencyModels, limits, isAsElle: true }
+    const options = { kind, models: consistencyModels, limits, matchesElle: true }
     try {
       const result =
         kind === 'list-append'
@@ -37,7 +37,7 @@ function transactionChecker(kind: TransactionKind): WorkloadChecker {
 /** Elle's rules for the levels below consistent-view are incomplete. */
 function findBeyondElle(history: readonly HistoryEvent[], options: TransactionCheckOptions): Gap[] {
   if (forbiddenBy(options.models.length === 0 ? [DEFAULT_CONSISTENCY_MODEL] : options.models).has('G-single-item')) return []
-  const { verdict, why, witness } = checkTransactions(history, { ...options, isAsElle: false }).verdict
+  const { verdict, why, witness } = checkTransactions(history, { ...options, matchesElle: false }).verdict
   return verdict === 'invalid' ? [{ why, witness }] : []
 }
 

@@ -62,11 +62,11 @@ export function checkTable(table: TransactionTable, options: TransactionCheckOpt
   const models = options.models.length === 0 ? [DEFAULT_CONSISTENCY_MODEL] : options.models
   const direct = new Findings(forbiddenBy(models))
   findReadAnomalies(table, direct)
-  if (options.isAsElle === true && table.kind === 'rw-register') direct.byType.delete('garbage-read')
+  if (options.matchesElle === true && table.kind === 'rw-register') direct.byType.delete('garbage-read')
   const deadlineMs = performance.now() + options.limits.timeMs
   const ordered =
     table.kind === 'list-append'
-      ? checkLists(table, new Findings(direct.forbidden, options.isAsElle), deadlineMs)
+      ? checkLists(table, new Findings(direct.forbidden, options.matchesElle), deadlineMs)
       : checkRegisters(table, models, options, deadlineMs)
 
   const anomalies: Record<string, Anomaly[]> = {}
@@ -93,11 +93,11 @@ function checkLists(table: TransactionTable, findings: Findings, deadlineMs: num
 function checkRegisters(
   table: TransactionTable,
   models: readonly string[],
-  { assume, isAsElle }: TransactionCheckOptions,
+  { assume, matchesElle }: TransactionCheckOptions,
   deadlineMs: number,
 ): OrderCheck {
   const checkWith = (assumptions: readonly Assumption[]): OrderCheck => {
-    const findings = new Findings(forbiddenBy(models), isAsElle)
+    const findings = new Findings(forbiddenBy(models), matchesElle)
     try {
       const order = inferRegisterOrder(table, assumptions, findings)
       return { findings, assumptions, order, gaveUp: checkCycles(table, order, findings, deadlineMs) }
@@ -127,7 +127,7 @@ export function dependencyGraph(table: TransactionTable, order: VersionOrder, fo
 
 /** Adds the forbidden cycles to `findings`. Returns why the search is incomplete, or null. */
 function checkCycles(table: TransactionTable, order: VersionOrder, findings: Findings, deadlineMs: number): string | null {
-  if (!findings.isAsElle) findPartialViews(table, order, findings)
+  if (!findings.matchesElle) findPartialViews(table, order, findings)
   const { cycles, isComplete } = findCycles(dependencyGraph(table, order, findings.forbidden), findings.forbidden, deadlineMs)
   for (const { type, hops } of cycles) findings.add(type, () => explainCycle(table, order, type, hops))
   return isComplete
@@ -167,7 +167,7 @@ function verdictOf(table: TransactionTable, models: readonly string[], anomalies
   const committed = countOf(OK)
   const gaveUp = committed === 0 ? 'no transaction committed, so there is nothing to check' : ordered.gaveUp
   if (gaveUp !== null) return { verdict: 'unknown', why: gaveUp, witness: [], ...counts }
-  if (!ordered.findings.isAsElle && !hasCommittedRead(table))
+  if (!ordered.findings.matchesElle && !hasCommittedRead(table))
     return { ...nothingJudged('no read was answered, so no write could be checked'), ...counts }
   const why = `${plural(committed, 'committed transaction')}, and no anomaly that ${models.join(' or ')} forbids${assuming}`
   return { ...valid(why, ordered.order && describeHiddenOrder(countUnorderedKeys(table, ordered.order))), ...counts }

@@ -20,10 +20,10 @@ export class Findings {
   readonly byType = new Map<string, Finding[]>()
 
   /** Whether to find only what Elle finds. */
-  readonly isAsElle: boolean
+  readonly matchesElle: boolean
 
-  constructor(forbidden: ReadonlySet<string>, isAsElle = false) {
-    this.isAsElle = isAsElle
+  constructor(forbidden: ReadonlySet<string>, matchesElle = false) {
+    this.matchesElle = matchesElle
     this.forbidden = forbidden
   }
 

@@ -20,7 +20,7 @@ export function inferListOrder(table: TransactionTable, findings: Findings): Ver
   for (const step of reads) {
     const elements = versions.elementsOf(table.list.get(step))
     checkElements(table, report, step, elements, seenBy)
-    if (!findings.isAsElle) for (const version of elements) checkEarlierAppend(table, report, step, version, seenBy)
+    if (!findings.matchesElle) for (const version of elements) checkEarlierAppend(table, report, step, version, seenBy)
     const key = versions.keyOf.get(table.version.get(step))
     if (elements.length <= longestLength.get(key)) continue
     longestRead.set(key, step)
@@ -31,7 +31,7 @@ export function inferListOrder(table: TransactionTable, findings: Findings): Ver
     if (longestOf(table.version.get(step)) !== step) reportDivergence(table, report, step, longestOf(table.version.get(step)))
 
   // Where a read may show a write that is never committed, it does not prove that the writer was.
-  const allowsDirtyReads = !findings.forbidden.has('G1a') && !findings.isAsElle
+  const allowsDirtyReads = !findings.forbidden.has('G1a') && !findings.matchesElle
   const graph = new Digraph(count)
   const lastKnown = new IntColumn()
   for (let key = 0; key < versions.keys.length; key++) {

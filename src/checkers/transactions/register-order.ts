@@ -27,7 +27,7 @@ const SOURCES: Readonly<Record<Assumption, (table: TransactionTable, precedes: P
 /** An assumption that contradicts the order so far is reported as `cyclic-versions` and left out. Throws TooManyVersionPairs. */
 export function inferRegisterOrder(table: TransactionTable, assumptions: readonly Assumption[], findings: Findings): VersionOrder {
   // Where reads must repeat, a later read of another write is an anomaly by itself.
-  const showsWriter = !findings.forbidden.has('internal') && !findings.isAsElle
+  const showsWriter = !findings.forbidden.has('internal') && !findings.matchesElle
   const accepted: Assumption[] = []
   for (const assumption of assumptions) {
     const order = new RegisterOrder(table, [...accepted, assumption], showsWriter)

@@ -14,7 +14,7 @@ export interface TransactionCheckOptions {
    */
   readonly assume?: readonly string[]
   /** Lets pass what Elle does: a register value that nobody wrote, a history without reads, and the anomalies in `partial-views.ts`. */
-  readonly isAsElle?: boolean
+  readonly matchesElle?: boolean
   readonly limits: CheckLimits
 }
 

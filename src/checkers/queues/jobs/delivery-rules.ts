@@ -3,7 +3,15 @@ import type { HistoryOperation } from '../../../history/operation-pairing.ts'
 import { formatHistoryValue } from '../../explain/value-format.ts'
 import { describeClient } from '../../explain/violation-phrases.ts'
 import { EXPLAINED, invalid, type Judgement, judgeAll, judgeEach } from '../../judgement.ts'
-import { type Delivery, deliveryOf, factOf, isAcknowledged, type Job, mayHaveUnheardDelivery, type QueueHistory } from './job-histories.ts'
+import {
+  type Delivery,
+  deliveryOf,
+  factOf,
+  isAcknowledged,
+  type Job,
+  mayHaveIndeterminateDelivery,
+  type QueueHistory,
+} from './job-histories.ts'
 
 export function judgeJob(job: Job, queue: QueueHistory): Judgement {
   return judgeAll(
@@ -55,7 +63,7 @@ function judgeDone(job: Job, done: HistoryOperation, queue: QueueHistory): Judge
   if (late !== undefined) return violation(`${clientOf(late)} got job ${id} again after ${clientOf(done)} had finished it`, late)
   const finished = `${clientOf(done)} finished job ${id} with receipt ${done.invoke.value}`
   const isInLease = (factOf(done, 'atMs') ?? Number.NaN) < (deliveries.at(-1)?.untilMs ?? Number.NaN)
-  if (own === undefined ? isInLease || !mayHaveUnheardDelivery(queue, done) : own.begin > done.end)
+  if (own === undefined ? isInLease || !mayHaveIndeterminateDelivery(queue, done) : own.begin > done.end)
     return violation(`${finished}, which nobody had got`)
   // Many services know a job by one id, whichever delivery it came with.
   if (queue.hasBounds) return EXPLAINED

@@ -84,7 +84,7 @@ function jobsOf(operations: readonly HistoryOperation[]): Job[] {
   return [...found.values()]
 }
 
-/** Gives each job without an acknowledged push the earliest free one that fits it, and returns the rest. */
+/** Gives each job without an acknowledged push one of unknown outcome that fits it, and returns the rest. */
 function claimPushes(jobs: readonly Job[], indeterminate: readonly HistoryOperation[]): HistoryOperation[] {
   const copies = indeterminate.flatMap((push): HistoryOperation[] => Array(unknownCopiesOf(push)).fill(push))
   const byText = groupBy(copies, ({ invoke }) => invoke.value)
@@ -114,7 +114,7 @@ export function finishersOf(job: Job, queue: QueueHistory): HistoryOperation[] {
   if (acknowledged.length > 0 && !queue.hasBounds) return acknowledged
   return job.dones.filter((done) => {
     const own = deliveryOf(job, done)
-    return own === undefined ? mayHaveUnheardDelivery(queue, done) : queue.hasBounds || own === job.deliveries.at(-1)
+    return own === undefined ? mayHaveIndeterminateDelivery(queue, done) : queue.hasBounds || own === job.deliveries.at(-1)
   })
 }
 
@@ -123,7 +123,7 @@ export function deliveryOf({ deliveries }: Job, { invoke }: HistoryOperation): D
   return deliveries.find(({ receipt }) => receipt === invoke.value)
 }
 
-export function mayHaveUnheardDelivery({ isResumed, indeterminateTakes: [take] }: QueueHistory, { end }: HistoryOperation): boolean {
+export function mayHaveIndeterminateDelivery({ isResumed, indeterminateTakes: [take] }: QueueHistory, { end }: HistoryOperation): boolean {
   return isResumed || (take !== undefined && take.begin < end)
 }
 

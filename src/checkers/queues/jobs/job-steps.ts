@@ -52,8 +52,9 @@ export function jobStepsOf(job: Job, queue: QueueHistory, grouper: Grouper): Job
   const [done] = finishers
   const isKnown = (finisher: HistoryOperation): boolean => deliveryOf(job, finisher) !== undefined
   // Any other receipt comes from an earlier run, or from a take of unknown outcome.
-  const unheardFrom = queue.isResumed ? 0 : (queue.indeterminateTakes[0]?.begin ?? 0)
-  const beginOf = (finisher: HistoryOperation): number => (isKnown(finisher) ? finisher.begin : Math.max(finisher.begin, unheardFrom))
+  const firstIndeterminateTake = queue.isResumed ? 0 : (queue.indeterminateTakes[0]?.begin ?? 0)
+  const beginOf = (finisher: HistoryOperation): number =>
+    isKnown(finisher) ? finisher.begin : Math.max(finisher.begin, firstIndeterminateTake)
   const begin = finishers.reduce((first, finisher) => Math.min(first, beginOf(finisher)), NEVER)
   const needsLastReceipt = !queue.hasBounds && finishers.every(isKnown)
   if (done !== undefined) steps.push({ ...stepOf('done', done, NEVER, { begin, end: done.end }), needsLastReceipt })

@@ -44,7 +44,7 @@ export function judgeTotals(transactions: readonly RecordedTransaction[], deadli
   const readings = final === null ? totals : [...totals, final]
   const keysOf = ({ reads }: Reading): string[] => reads.map(({ key }) => key).sort()
   /** The final reads count as a reading only beside the transactions that make their keys accounts. */
-  const namers = (): RecordedTransaction[] => {
+  const accountSources = (): RecordedTransaction[] => {
     const unnamed = new Set(accounts)
     const keysNamedBy = (one: RecordedTransaction): string[] => [...totalsOf(one).flatMap(keysOf), ...transferredKeys(one)]
     return transactions.filter((one) => one.outcome === 'ok' && keysNamedBy(one).filter((key) => unnamed.delete(key)).length > 0)
@@ -64,7 +64,7 @@ export function judgeTotals(transactions: readonly RecordedTransaction[], deadli
       if (reading !== final && ledger.overlapsDeposit(reading)) overlapped += 1
       if (sum === null || expected === null) continue
       if (!sum.eq(expected))
-        return wrongSum(reading, sum, expected, [...ledger.depositorsBefore(reading), ...(reading === final ? namers() : [])])
+        return wrongSum(reading, sum, expected, [...ledger.depositorsBefore(reading), ...(reading === final ? accountSources() : [])])
       judged += 1
       if (reading === final) lastSum = sum
     }
