@@ -61,6 +61,7 @@ function checkFreshReads(history: readonly HistoryEvent[]): Verdict {
   }
   const unclear = reads.filter(({ missed }) => missed === null).length
   const leftOut = unclear === 0 ? [] : [`${plural(unclear, 'get')} lacked a write that an unanswered one may have replaced`]
+  if (phantom.verdict === 'unknown') leftOut.push(phantom.why)
   const why = `${plural(reads.length - unclear, 'get')} followed an acknowledged write, and none missed it`
   return withLeftOut<Verdict>({ ...valid(why), ...counts, evidence }, leftOut)
 }

@@ -2,17 +2,31 @@
 import { isEarlierWrite } from '../../history/earlier-run-writes.ts'
 import type { HistoryOperation } from '../../history/operation-pairing.ts'
 import { describeOperation, describeRead, timeOf, titledViolation } from '../explain/violation-phrases.ts'
-import { EXPLAINED, invalid, type Judgement, judgeEach } from '../judgement.ts'
-import { clientOfVersion, possibleMakersOf, type VersionGraph, type VersionRead, valueOfVersion } from './version-graph.ts'
+import { EXPLAINED, invalid, type Judgement, judgeEach, undecided } from '../judgement.ts'
+import { type CausalRead, causalReadsOf, readsIn } from './causal-reads.ts'
+import { possibleMakersOf, type VersionGraph, type VersionRead, valueOfVersion } from './version-graph.ts'
 
-export interface PhantomVersion {
-  readonly read: VersionRead
-  readonly why: 'nobody' | 'refused' | 'later' | 'other-value'
+/** So many ways to ascribe the unrecorded versions of a key to its unanswered writes are kept. */
+const MAX_ASCRIPTIONS = 256
+
+type Reason = 'nobody' | 'refused' | 'later' | 'circular' | 'other-value'
+
+interface Fault {
+  readonly why: Reason
   readonly name: string
 }
 
+/** Says which write made each version that no write recorded. Each write makes one version. */
+type Ascription = ReadonlyMap<string, HistoryOperation>
+
 /** The refused writes, by the names of their versions. */
 export type FailedWrites = ReadonlyMap<string, HistoryOperation>
+
+export interface Phantoms {
+  readonly count: number
+  /** Explains the first one. */
+  readonly judgement: Judgement
+}
 
 export function failedWritesOf(operations: readonly HistoryOperation[]): FailedWrites {
   const failed = new Map<string, HistoryOperation>()
@@ -23,84 +37,133 @@ export function failedWritesOf(operations: readonly HistoryOperation[]): FailedW
   return failed
 }
 
-export function phantomsOf(graph: VersionGraph, failedWrites: FailedWrites): PhantomVersion[] {
-  // A lagging replica may return versions of an earlier run, which predate the history.
-  const writes = [...[...graph.versions.values()].map(({ write }) => write), ...graph.nameless]
-  const hadEarlierRun = writes.some(({ invoke }) => isEarlierWrite(invoke))
-  /** By client: the versions that are ascribed to its writes without a record. */
-  const unrecorded = new Map<string, Set<string>>()
-  const doubtOf = (name: string, { end }: HistoryOperation): PhantomVersion['why'] | null => {
-    const version = graph.versions.get(name)
-    if (version !== undefined) return version.write.begin > end ? 'later' : null
-    if (failedWrites.has(name)) return 'refused'
-    if (hadEarlierRun) return null
-    const makers = possibleMakersOf(graph, name).filter(({ begin }) => begin < end)
-    const names = unrecorded.get(clientOfVersion(name)) ?? new Set()
-    // Each write makes one version.
-    if (!names.has(name) && names.size >= makers.length) return 'nobody'
-    unrecorded.set(clientOfVersion(name), names.add(name))
-    return null
+export function judgePhantoms(graphs: Iterable<VersionGraph>, failedWrites: FailedWrites): Judgement {
+  return judgeEach(graphs, (graph) => phantomsOf(graph, failedWrites).judgement)
+}
+
+export function phantomsOf(graph: VersionGraph, failedWrites: FailedWrites): Phantoms {
+  const ascriptions = new Ascriptions(graph)
+  let [count, judgement] = [0, EXPLAINED]
+  for (const causal of causalReadsOf(graph)) {
+    const recorded = findRecordedFaults(graph, failedWrites, causal)
+    const faults = recorded.length > 0 ? recorded : ascriptions.narrow(causal)
+    const [fault] = faults
+    if (fault === undefined) continue
+    if (recorded.length === 0 && !ascriptions.isExhaustive) {
+      if (count === 0) judgement = undecided(`${graph.key}: too many unanswered writes may have made the version ${fault.name}`)
+      continue
+    }
+    if (count === 0) judgement = explain(graph, failedWrites, causal, fault)
+    count += faults.length
   }
-  const findIn = (read: VersionRead, names: readonly string[]): PhantomVersion[] =>
-    names.flatMap((name) => {
-      const why = doubtOf(name, read.operation)
-      return why === null ? [] : [{ read, why, name }]
-    })
-  const reads = [...graph.reads, ...graph.readToWrite].sort((a, b) => a.operation.end - b.operation.end)
-  return reads.flatMap((read) => {
-    const { made, seen = [] } = read.operation.completion?.lineage ?? {}
-    const found = findIn(read, [...new Set(seen)])
-    // A write answers its own value, and not those that it read.
-    return found.length > 0 || made !== undefined ? found : findWrongValue(graph, read)
+  return { count, judgement }
+}
+
+function findRecordedFaults({ versions }: VersionGraph, failedWrites: FailedWrites, { read, deadline, circular }: CausalRead): Fault[] {
+  return read.seen.flatMap((name): Fault[] => {
+    const version = versions.get(name)
+    if (version === undefined) return failedWrites.has(name) ? [{ why: 'refused', name }] : []
+    if (version.write.begin > deadline) return [{ why: 'later', name }]
+    return name === circular ? [{ why: 'circular', name }] : []
   })
 }
 
-/** A read must show the value of each version that it names, and no other. */
-function findWrongValue(graph: VersionGraph, read: VersionRead): PhantomVersion[] {
-  const { operation, seen } = read
-  const shown = new Set<unknown>([operation.completion?.value ?? []].flat())
-  const unexplained = new Set(shown)
-  let unknownValues = 0
-  for (const name of seen) {
-    const values = possibleValuesOf(graph, name, operation)
-    if (values.includes(undefined)) unknownValues++
-    else if (!values.some((value) => value === null || shown.has(value))) return [{ read, why: 'other-value', name }]
-    for (const value of values) unexplained.delete(value)
+/** The ascriptions that explain all reads so far. */
+class Ascriptions {
+  isExhaustive = true
+  readonly #graph: VersionGraph
+  /** A lagging replica may return versions of an earlier run, which predate the history. */
+  readonly #hadEarlierRun: boolean
+  #possible: readonly Ascription[] = [new Map()]
+
+  constructor(graph: VersionGraph) {
+    const writes = [...[...graph.versions.values()].map(({ write }) => write), ...graph.nameless]
+    this.#graph = graph
+    this.#hadEarlierRun = writes.some(({ invoke }) => isEarlierWrite(invoke))
   }
-  return unexplained.size > unknownValues ? [{ read, why: seen.length > 0 ? 'other-value' : 'nobody', name: seen[0] ?? 'none' }] : []
+
+  /** Keeps those that explain this read too. If none does, it keeps all, and returns what is wrong. */
+  narrow({ read, deadline }: CausalRead): Fault[] {
+    let possible = this.#possible
+    const unrecorded = this.#hadEarlierRun ? [] : read.seen.filter((name) => !this.#graph.versions.has(name))
+    for (const name of unrecorded) {
+      const makers = possibleMakersOf(this.#graph, name).filter(({ begin }) => begin < deadline)
+      const extended = possible.flatMap((ascription) => withMakerOf(name, makers, ascription))
+      if (extended.length === 0) return [{ why: 'nobody', name }]
+      const fitting = extended.filter((ascription) => showsValueOf(read, this.#valueOf(name, ascription)))
+      if (fitting.length === 0) return [{ why: 'other-value', name }]
+      this.isExhaustive &&= fitting.length <= MAX_ASCRIPTIONS
+      possible = fitting.slice(0, MAX_ASCRIPTIONS)
+    }
+    const faults = possible.map((ascription) => findWrongValue(read, (name) => this.#valueOf(name, ascription)))
+    if (faults.every(({ length }) => length > 0)) return faults[0] ?? []
+    this.#possible = possible.filter((_, at) => faults[at]?.length === 0)
+    return []
+  }
+
+  /** Null stands for a tombstone, and undefined for a value that the history does not tell. */
+  #valueOf(name: string, ascription: Ascription): unknown {
+    const version = this.#graph.versions.get(name)
+    if (version !== undefined) return valueOfVersion(version)
+    const maker = ascription.get(name)
+    if (maker === undefined || maker.f === 'append') return undefined
+    return maker.f === 'del' ? null : (maker.invoke.value ?? undefined)
+  }
 }
 
-/** Null stands for a tombstone, and undefined for a value that the history does not tell. */
-function possibleValuesOf(graph: VersionGraph, name: string, read: HistoryOperation): unknown[] {
-  const version = graph.versions.get(name)
-  if (version !== undefined) return [valueOfVersion(version)]
-  const makers = possibleMakersOf(graph, name).filter(({ begin }) => begin < read.end)
-  if (makers.length === 0) return [undefined]
-  return makers.map(({ f, invoke }) => (f === 'del' ? null : f === 'append' ? undefined : (invoke.value ?? undefined)))
+function withMakerOf(name: string, makers: readonly HistoryOperation[], ascription: Ascription): Ascription[] {
+  if (ascription.has(name)) return [ascription]
+  const taken = new Set(ascription.values())
+  return makers.filter((maker) => !taken.has(maker)).map((maker) => new Map(ascription).set(name, maker))
 }
 
-export function judgePhantoms(graphs: Iterable<VersionGraph>, failedWrites: FailedWrites): Judgement {
-  return judgeEach(graphs, (graph) => judgePhantom(graph, phantomsOf(graph, failedWrites)[0], failedWrites))
+/** Null if the operation is a write, which answers its own value, and not those that it read. */
+function valuesShownBy({ operation: { completion } }: VersionRead): unknown[] | null {
+  return completion?.lineage?.made === undefined ? [completion?.value ?? []].flat() : null
 }
 
-export function judgePhantom(graph: VersionGraph, phantom: PhantomVersion | undefined, failedWrites: FailedWrites): Judgement {
-  if (phantom === undefined) return EXPLAINED
-  const { read, name } = phantom
+function showsValueOf(read: VersionRead, value: unknown): boolean {
+  return value == null || (valuesShownBy(read)?.includes(value) ?? true)
+}
+
+/** A read must show the value of each version that it names, and no other. */
+function findWrongValue(read: VersionRead, valueAt: (name: string) => unknown): Fault[] {
+  const shown = valuesShownBy(read)
+  if (shown === null) return []
+  const [all, unexplained] = [new Set(shown), new Set(shown)]
+  let unknownValues = 0
+  for (const name of read.seen) {
+    const value = valueAt(name)
+    if (value === undefined) unknownValues++
+    else if (value !== null && !all.has(value)) return [{ why: 'other-value', name }]
+    unexplained.delete(value)
+  }
+  if (unexplained.size <= unknownValues) return []
+  return [{ why: read.seen.length > 0 ? 'other-value' : 'nobody', name: read.seen[0] ?? 'none' }]
+}
+
+function explain(graph: VersionGraph, failedWrites: FailedWrites, causal: CausalRead, { why: reason, name }: Fault): Judgement {
   const write = graph.versions.get(name)?.write ?? failedWrites.get(name)
-  const sentence = `${describeRead(read.operation)} at ${timeOf(read.operation)}, but ${describePhantom(phantom, write)}`
+  const dependsOnOrder = reason === 'later' || reason === 'circular'
+  const reads = (dependsOnOrder ? readsIn(causal) : [causal.read]).map(({ operation }) => operation)
+  const first = reads.at(-1) as HistoryOperation
+  const writer = write === undefined ? name : describeOperation(write)
+  const builtOn = reads.length > 1 ? `, which builds on the version ${name}` : ''
+  const sentence = `${describeRead(first)} at ${timeOf(first)}${builtOn}, but ${describeFault(reason, name, writer)}`
   const { kind, why } = titledViolation('nobody', graph.key, sentence)
-  return { ...invalid(why, write === undefined ? [read.operation] : [write, read.operation]), kind, key: graph.key }
+  return { ...invalid(why, write === undefined ? reads : [write, ...reads]), kind, key: graph.key }
 }
 
-function describePhantom({ why, name }: PhantomVersion, write: HistoryOperation | undefined): string {
-  const writer = write === undefined ? name : describeOperation(write)
-  switch (why) {
+function describeFault(reason: Reason, name: string, writer: string): string {
+  switch (reason) {
     case 'nobody':
       return `this value has the version ${name}, which no client wrote`
     case 'refused':
       return `${writer} had been refused`
     case 'later':
       return `${writer} had not begun yet`
+    case 'circular':
+      return `${writer} builds on its own result`
     case 'other-value':
       return `the version of this value belongs to ${writer}, which wrote a different value`
   }

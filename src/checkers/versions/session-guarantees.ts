@@ -19,6 +19,7 @@ import {
 import { valid } from '../judgement.ts'
 import { linearizabilityChecker } from '../linearizability/checker.ts'
 import { clientOperations, dataOperations } from '../operation-helpers.ts'
+import { withLeftOut } from '../scope.ts'
 import { type SessionStep, sessionStepsOf } from './client-session-replay.ts'
 import { MissedVersions } from './missed-versions.ts'
 import { failedWritesOf, judgePhantoms } from './phantoms.ts'
@@ -26,6 +27,7 @@ import { checkByUniqueValues } from './session-order.ts'
 import {
   findAncestors,
   hasLineage,
+  mayHaveMade,
   pathBetween,
   type VersionGraph,
   type VersionRead,
@@ -53,7 +55,7 @@ interface GuaranteeCount {
 export interface SessionReport {
   readonly counts: ReadonlyMap<Guarantee, Readonly<GuaranteeCount>>
   readonly breaches: readonly GuaranteeViolation[]
-  /** The reads that lack a version which a write of unknown ancestry may have superseded. */
+  /** The reads that may reflect a write whose past is unknown, since it recorded no versions or was purged. */
   readonly unclearReads: readonly HistoryOperation[]
 }
 
@@ -71,7 +73,8 @@ function checkSessions(history: readonly HistoryEvent[], limits: CheckLimits): V
   if (hasLineage(history)) {
     const { operations, counts } = dataOperations(history)
     const phantom = judgePhantoms(versionGraphs(operations).values(), failedWritesOf(operations))
-    return phantom.verdict === 'invalid' ? { ...phantom, ...counts } : checkWithLineage(history)
+    if (phantom.verdict === 'invalid') return { ...phantom, ...counts }
+    return withLeftOut(checkWithLineage(history), phantom.verdict === 'unknown' ? [phantom.why] : [])
   }
   const verdict = checkViaLinearizability(history, limits)
   const withLineage = verdict.verdict === 'valid' ? history : withLogIndexLineage(history)
@@ -97,7 +100,8 @@ function checkWithLineage(history: readonly HistoryEvent[]): Verdict {
   if (!operations.some(({ f, outcome, completion }) => outcome === 'ok' && (f === 'append' || completion?.lineage?.seen !== undefined)))
     return { verdict: 'unknown', why: 'no read was answered, so no write could be checked', witness: [], ...counts }
   const { length } = report.unclearReads
-  const doubt = length === 0 ? undefined : `${plural(length, 'read')} lacked a version that only an unanswered write can have replaced`
+  const doubt =
+    length === 0 ? undefined : `${plural(length, 'read')} may reflect a write whose past is unknown, so a violation there is not ruled out`
   return {
     ...valid(
       rates(() => true),
@@ -141,6 +145,8 @@ class KeySessionChecker {
   readonly #missedVersions: MissedVersions
   /** The versions that a read must also reflect if it returns a given write, by the write's name. */
   readonly #dependencies = new Map<string, readonly Dependency[]>()
+  /** The versions that supersede one of unknown ancestry, whose dependencies are unknown too. */
+  readonly #unclearWrites = new Set<string>()
   readonly #violatingWrites = new Set<string>()
   readonly #unclearReads = new Set<HistoryOperation>()
 
@@ -148,12 +154,12 @@ class KeySessionChecker {
     this.#graph = graph
     this.#counts = counts
     this.#violations = breaches
-    this.#missedVersions = new MissedVersions(graph)
+    this.#missedVersions = new MissedVersions(graph, 'whole')
   }
 
   /** Returns the unclear reads. */
   check(): HistoryOperation[] {
-    for (const step of sessionStepsOf(this.#graph)) {
+    for (const step of sessionStepsOf(this.#graph, this.#missedVersions)) {
       if (step.kind === 'read') this.#checkRead(step)
       else this.#recordDependencies(step)
     }
@@ -161,9 +167,16 @@ class KeySessionChecker {
     return [...this.#unclearReads]
   }
 
-  #checkRead({ read, own, previous }: SessionStep & { readonly kind: 'read' }): void {
+  #checkRead({ read, own, previous, purged }: SessionStep & { readonly kind: 'read' }): void {
     if (own.length > 0) this.#tally('read-your-writes', this.#missing(read, own), read, [])
     if (previous !== null) this.#tally('monotonic reads', this.#missing(read, previous.seen), read, [previous.operation])
+    for (const { name, lackedBy, source } of purged) {
+      const guarantee = source === null ? 'read-your-writes' : 'monotonic reads'
+      const related = source === null ? [] : [source]
+      // If the version is back, no delete had been purged, and the earlier read should have shown it.
+      if (this.#missedVersions.showsUndeleted(name, read)) this.#tally(guarantee, [name], lackedBy, related)
+      else this.#tally(guarantee, this.#missing(read, [name]), read, related)
+    }
   }
 
   #recordDependencies({ version, after, previous }: SessionStep & { readonly kind: 'write' }): void {
@@ -188,19 +201,31 @@ class KeySessionChecker {
       const names = unseen(inherited.names)
       dependencies.push(names.length === inherited.names.length ? inherited : { ...inherited, names })
     }
+    if (over.some((older) => this.#isUnclear(older))) this.#unclearWrites.add(name)
     const open = dependencies.filter(({ names }) => names.length > 0)
     if (open.length > 0) this.#dependencies.set(name, open)
   }
 
+  #isUnclear(name: string): boolean {
+    return this.#graph.versions.has(name) ? this.#unclearWrites.has(name) : mayHaveMade(this.#graph, name)
+  }
+
   #checkDependencies(read: VersionRead): void {
-    for (const name of read.seen) {
+    /** The versions that the read shows or has lost to a purge, each with the operations that prove the latter. */
+    const reflected = new Map(read.seen.map((name): [string, HistoryOperation[]] => [name, []]))
+    for (const [name, proof] of reflected) {
+      if (this.#isUnclear(name)) this.#unclearReads.add(read.operation)
       for (const { guarantee, names, source, dependent } of this.#dependencies.get(name) ?? []) {
+        const related = (): HistoryOperation[] => {
+          const successors = pathBetween(this.#graph, [name], dependent.name).map(({ write }) => write)
+          return [dependent.write, source, ...successors, ...proof]
+        }
+        for (const purged of this.#missedVersions.purgedAmong(names, read)) if (!reflected.has(purged)) reflected.set(purged, related())
         const [missing] = this.#missing(read, names)
         if (missing === undefined || this.#violatingWrites.has(`${guarantee} ${dependent.name}`)) continue
         this.#count(guarantee).broken += 1
         this.#violatingWrites.add(`${guarantee} ${dependent.name}`)
-        const successors = pathBetween(this.#graph, [name], dependent.name).map(({ write }) => write)
-        this.#recordViolation(guarantee, missing, read, [dependent.write, source, ...successors])
+        this.#recordViolation(guarantee, missing, read, related())
       }
     }
   }
@@ -220,7 +245,9 @@ class KeySessionChecker {
   /** Returns those of `names` that the read neither returns nor supersedes. */
   #missing(read: VersionRead, names: readonly string[]): string[] {
     const missed = this.#missedVersions.among(names, read)
-    if (missed === null) this.#unclearReads.add(read.operation)
+    // The read reflects the delete of a purged value, but the history does not tell which delete, nor therefore what that depends on.
+    const lacksValue = () => this.#missedVersions.purgedAmong(names, read).some((name) => this.#graph.versions.get(name)?.deletes !== true)
+    if (missed === null || lacksValue()) this.#unclearReads.add(read.operation)
     return missed ?? []
   }
 

@@ -2,6 +2,7 @@
 import { BadHistory } from '../../history/bad-history-error.ts'
 import type { HistoryEvent } from '../../history/event-types.ts'
 import type { HistoryOperation } from '../../history/operation-pairing.ts'
+import { addToGroup } from '../../util/group-by.ts'
 
 /** A write, identified by its client-assigned name. Retries and replicas of it are the same version. */
 export interface WrittenVersion {
@@ -99,13 +100,16 @@ export function mayHaveMade(graph: VersionGraph, name: string): boolean {
   return possibleMakersOf(graph, name).length > 0
 }
 
-export function clientOfVersion(name: string): string {
-  return name.slice(0, Math.max(0, name.indexOf('.')))
+export function possibleMakersOf({ nameless }: VersionGraph, name: string): HistoryOperation[] {
+  const client = name.slice(0, Math.max(0, name.indexOf('.')))
+  return nameless.filter(({ invoke }) => invoke.client === undefined || invoke.client === client)
 }
 
-export function possibleMakersOf({ nameless }: VersionGraph, name: string): HistoryOperation[] {
-  const client = clientOfVersion(name)
-  return nameless.filter(({ invoke }) => invoke.client === undefined || invoke.client === client)
+/** Returns, for each version, those that directly supersede it. */
+export function successorsOf({ versions }: VersionGraph): Map<string, string[]> {
+  const successors = new Map<string, string[]>()
+  for (const { name, over } of versions.values()) for (const older of over) addToGroup(successors, older, name)
+  return successors
 }
 
 export function withAncestors(graph: VersionGraph, from: Iterable<string>): Set<string> {

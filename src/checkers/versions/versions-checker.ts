@@ -3,13 +3,13 @@ import type { HistoryEvent } from '../../history/event-types.ts'
 import type { HistoryOperation } from '../../history/operation-pairing.ts'
 import { plural } from '../../util/plural.ts'
 import type { Checker, Verdict } from '../checker.ts'
-import { describeUnreadKeys, eventsOfOperations, formatPercentOf, nameOfOperation } from '../explain/value-format.ts'
+import { describeUnreadKeys, formatPercentOf, nameOfOperation } from '../explain/value-format.ts'
 import { describeOperation, describeRead, operationTimeFormatter, timeOf, titledViolation } from '../explain/violation-phrases.ts'
-import { judgeEach } from '../judgement.ts'
+import { EXPLAINED, invalid, type Judgement, judgeAll, judgeEach, undecided, valid } from '../judgement.ts'
 import { dataOperations } from '../operation-helpers.ts'
 import { countKinds, withLeftOut } from '../scope.ts'
 import { MEMBERSHIP_OPERATIONS } from '../subhistory-check.ts'
-import { failedWritesOf, judgePhantom } from './phantoms.ts'
+import { failedWritesOf } from './phantoms.ts'
 import {
   findAncestors,
   hasLineage,
@@ -36,14 +36,6 @@ export const versionsChecker: Checker = {
   check: (history) => checkVersions(history, 'all'),
 }
 
-interface VersionViolation {
-  readonly key: string
-  readonly kind: string
-  readonly why: string
-  readonly witness: readonly HistoryOperation[]
-  readonly missed?: true
-}
-
 /**
  * Checks for all version anomalies. With scope `losses`, superseded versions returned as if concurrent (false siblings) are counted but do
  * not make the history invalid.
@@ -51,41 +43,32 @@ interface VersionViolation {
 export function checkVersions(history: readonly HistoryEvent[], scope: 'losses' | 'all'): Verdict {
   const { operations, counts } = dataOperations(history)
   if (!hasLineage(history))
-    return {
-      verdict: 'unknown',
-      why: 'this check needs the version of each value, but the history records no versions',
-      witness: [],
-      ...counts,
-    }
+    return { ...undecided('this check needs the version of each value, but the history records no versions'), ...counts }
   const failedWrites = failedWritesOf(operations)
   const keys = [...versionGraphs(operations).values()].map((graph) => classifyWrites(graph, failedWrites))
   const tally = tallyOf(keys, operations)
-  // A phantom is always an error, whereas a missing write may just be on an unreachable replica.
-  const phantom = judgeEach(keys, ({ graph, phantoms }) => judgePhantom(graph, phantoms[0], failedWrites))
-  if (phantom.verdict === 'invalid') return { ...phantom, why: `${phantom.why}; ${tally}`, ...counts }
-  const violation = firstViolation(keys, scope)
-  if (violation !== null) {
-    const why = `${violation.why}; ${tally}`
-    return { ...violation, verdict: 'invalid', why, witness: eventsOfOperations(violation.witness), ...counts }
-  }
   const written = keys.filter(({ acknowledged }) => acknowledged.length > 0)
-  const unknown = whyUnknown(written)
-  if (unknown !== null) return { verdict: 'unknown', why: unknown, witness: [], ...counts }
+  const judgement = judgeAll(
+    // A phantom is always an error, whereas a missing write may just be on an unreachable replica.
+    () => judgeEach(keys, ({ phantoms }) => phantoms.judgement),
+    () => judgeEvidence(written),
+    () => judgeEach(keys, judgeLosses),
+    () => judgeEach(keys, judgeDeletes),
+    () => judgeEach(scope === 'all' ? keys : [], ({ graph }) => judgeEach(graph.reads, (read) => judgeSiblings(graph, read))),
+  )
+  if (judgement.verdict === 'invalid') return { ...judgement, why: `${judgement.why}; ${tally}`, ...counts }
+  if (judgement.verdict === 'unknown') return { ...judgement, ...counts }
   const unversioned = operations.flatMap(({ f, outcome, completion }) =>
     outcome === 'ok' && completion?.lineage === undefined && f !== 'get' && !MEMBERSHIP_OPERATIONS.includes(f) ? [f] : [],
   )
   const leftOut = unversioned.length === 0 ? [] : [`no version was recorded for ${countKinds(unversioned)}`]
-  return withLeftOut<Verdict>({ verdict: 'valid', why: `${tally}, on ${plural(written.length, 'key')}`, witness: [], ...counts }, leftOut)
+  return withLeftOut<Verdict>({ ...valid(`${tally}, on ${plural(written.length, 'key')}`), ...counts }, leftOut)
 }
 
-function whyUnknown(written: readonly WriteOutcomes[]): string | null {
-  if (written.length === 0) return 'no write was acknowledged, so none could be lost'
+function judgeEvidence(written: readonly WriteOutcomes[]): Judgement {
+  if (written.length === 0) return undecided('no write was acknowledged, so none could be lost')
   const unread = written.filter((key) => key.unread).map(({ graph }) => graph.key)
-  if (unread.length > 0) return describeUnreadKeys(unread)
-  const vague = written.find((key) => key.vague !== null)
-  if (vague?.vague == null) return null
-  const { key } = vague.graph
-  return `${key}: ${nameOfOperation(vague.vague)} was never answered, so the check cannot tell whether it replaced the missing value or the value was lost`
+  return unread.length > 0 ? undecided(describeUnreadKeys(unread)) : EXPLAINED
 }
 
 function tallyOf(keys: readonly WriteOutcomes[], operations: readonly HistoryOperation[]): string {
@@ -101,39 +84,30 @@ function tallyOf(keys: readonly WriteOutcomes[], operations: readonly HistoryOpe
     [sum((key) => key.undone.length), 'resurrected'],
     [sum((key) => key.leftovers.filter(({ deleted }) => !deleted).length), 'false sibling'],
     [sum((key) => key.leftovers.filter(({ deleted }) => deleted).length), 'deleted sibling'],
-    [sum((key) => key.phantoms.length), 'phantom'],
+    [sum((key) => key.phantoms.count), 'phantom'],
     [operations.filter(({ outcome }) => outcome === 'info').length, 'of unknown outcome'],
   ]
   for (const [count, label] of more) if (count > 0) parts.push(`${count} ${label}${count > 1 && /sibling|phantom/.test(label) ? 's' : ''}`)
   return parts.join('; ')
 }
 
-function firstViolation(keys: readonly WriteOutcomes[], scope: 'losses' | 'all'): VersionViolation | null {
-  for (const find of [findLostWrite, findResurrection]) {
-    for (const key of keys) {
-      const violation = find(key)
-      if (violation !== null) return violation
-    }
-  }
-  if (scope === 'losses') return null
-  for (const { graph } of keys) {
-    for (const read of graph.reads) {
-      const violation = findFalseSibling(graph, read)
-      if (violation !== null) return violation
-    }
-  }
-  return null
+function violation(title: 'lost' | 'back' | 'replaced', key: string, sentence: string, proof: readonly HistoryOperation[]): Judgement {
+  const { kind, why } = titledViolation(title, key, sentence)
+  return { ...invalid(why, proof), kind, key, ...(title !== 'replaced' && { missed: true }) }
 }
 
-function findLostWrite({ graph, last, lost: [lost] }: WriteOutcomes): VersionViolation | null {
-  if (lost === undefined || last === null) return null
+function judgeLosses({ graph, last, vague, lost: [lost] }: WriteOutcomes): Judgement {
+  if (vague !== null)
+    return undecided(
+      `${graph.key}: ${nameOfOperation(vague)} was never answered, so the check cannot tell whether it replaced the missing value or the value was lost`,
+    )
+  if (lost === undefined || last === null) return EXPLAINED
   const read = firstReadMissing(graph, lost, last)
   const at = operationTimeFormatter([lost.write, read.operation])
   const stays = read === last ? '' : ', and so did every later read'
   const nothing = read.operation.completion?.value === null ? 'and nobody had deleted it' : 'which had not replaced it'
   const why = `${describeOperation(lost.write)} was confirmed at ${at(lost.write)}, but ${describeRead(read.operation)} at ${at(read.operation)}, ${nothing}${stays}`
-  const witness = [...writersOf(graph, read), lost.write, read.operation]
-  return { key: graph.key, ...titledViolation('lost', graph.key, why), witness, missed: true }
+  return violation('lost', graph.key, why, [...writersOf(graph, read), lost.write, read.operation])
 }
 
 const MAX_LOOKBACK_READS = 200
@@ -149,8 +123,8 @@ function firstReadMissing(graph: VersionGraph, { name, write }: WrittenVersion, 
   return since
 }
 
-function findResurrection({ graph, last, undone: [undone] }: WriteOutcomes): VersionViolation | null {
-  if (undone === undefined || last === null) return null
+function judgeDeletes({ graph, last, undone: [undone] }: WriteOutcomes): Judgement {
+  if (undone === undefined || last === null) return EXPLAINED
   const resurrected = last.seen.find((name) => findAncestors(graph, [undone.name], [name]).size > 0) ?? ''
   const path = pathBetween(graph, [undone.name], resurrected).map(({ write }) => write)
   const value = path.at(-1)
@@ -158,22 +132,19 @@ function findResurrection({ graph, last, undone: [undone] }: WriteOutcomes): Ver
   const why =
     `${describeOperation(undone.write)}, confirmed at ${at(undone.write)}, had deleted ${value === undefined ? resurrected : `what ${describeOperation(value)} wrote`}, but ` +
     `${describeRead(last.operation)} at ${at(last.operation)}`
-  const witness = [...writersOf(graph, last), ...path, last.operation]
-  return { key: graph.key, ...titledViolation('back', graph.key, why), witness, missed: true }
+  return violation('back', graph.key, why, [...writersOf(graph, last), ...path, last.operation])
 }
 
-/** Finds two siblings in one read of which one supersedes the other. True siblings are concurrent. */
-function findFalseSibling(graph: VersionGraph, read: VersionRead): VersionViolation | null {
-  if (read.seen.length < 2) return null
-  const [over] = findAncestors(graph, read.seen, read.seen)
-  if (over === undefined) return null
+/** True siblings are concurrent, so of those in one read none may supersede another. */
+function judgeSiblings(graph: VersionGraph, read: VersionRead): Judgement {
+  const [over] = read.seen.length < 2 ? [] : findAncestors(graph, read.seen, read.seen)
+  if (over === undefined) return EXPLAINED
   const path = pathBetween(graph, read.seen, over).map(({ write }) => write)
-  const newer = path[0]
-  const older = path.at(-1)
-  if (newer === undefined || older === undefined) return null
+  const [newer, older] = [path[0], path.at(-1)]
+  if (newer === undefined || older === undefined) return EXPLAINED
   const how = path.some(({ f }) => f === 'del') ? 'had deleted' : 'had replaced'
   const why = `${describeRead(read.operation)} at ${timeOf(read.operation)}, but ${describeOperation(newer)} ${how} what ${describeOperation(older)} wrote`
-  return { key: graph.key, ...titledViolation('replaced', graph.key, why), witness: [...path, read.operation] }
+  return violation('replaced', graph.key, why, [...path, read.operation])
 }
 
 function writersOf(graph: VersionGraph, read: VersionRead): HistoryOperation[] {

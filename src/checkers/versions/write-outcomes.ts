@@ -1,8 +1,15 @@
 /** Classifies the writes of a key as kept, lost or resurrected, from its version graph and its final read. */
 import type { HistoryOperation } from '../../history/operation-pairing.ts'
-import { addToGroup } from '../../util/group-by.ts'
-import { type FailedWrites, type PhantomVersion, phantomsOf } from './phantoms.ts'
-import { findAncestors, mayHaveMade, type VersionGraph, type VersionRead, type WrittenVersion, withAncestors } from './version-graph.ts'
+import { type FailedWrites, type Phantoms, phantomsOf } from './phantoms.ts'
+import {
+  findAncestors,
+  mayHaveMade,
+  successorsOf,
+  type VersionGraph,
+  type VersionRead,
+  type WrittenVersion,
+  withAncestors,
+} from './version-graph.ts'
 
 /** A version that the final read returns although another returned version supersedes it. */
 export interface SupersededSibling {
@@ -21,7 +28,7 @@ export interface WriteOutcomes {
   /** Acknowledged deletes whose tombstone is missing while the deleted value has reappeared. */
   readonly undone: readonly WrittenVersion[]
   readonly leftovers: readonly SupersededSibling[]
-  readonly phantoms: readonly PhantomVersion[]
+  readonly phantoms: Phantoms
   /** Whether some acknowledged write was not followed by a read. */
   readonly unread: boolean
   /** A write that may explain the missing versions, because the history does not record what it overwrote. Null if there is none. */
@@ -64,11 +71,8 @@ function findPossibleSuperseder(graph: VersionGraph, last: VersionRead, accounte
   return unknown === undefined ? null : (graph.nameless[0] ?? null)
 }
 
-function descendantsOf({ versions }: VersionGraph, names: readonly string[]): Set<string> {
-  const by = new Map<string, string[]>()
-  for (const { name, over } of versions.values()) {
-    for (const older of over) addToGroup(by, older, name)
-  }
+function descendantsOf(graph: VersionGraph, names: readonly string[]): Set<string> {
+  const by = successorsOf(graph)
   const found = new Set(names.flatMap((name) => by.get(name) ?? []))
   for (const name of found) for (const newer of by.get(name) ?? []) found.add(newer)
   return found

@@ -157,7 +157,10 @@ describe('random histories', () => {
       const history = drawn.filter(({ process }) => told.has(process))
       const found = sessionReportOf(pairOperations(history)).counts
       for (const [guarantee, broken] of Object.entries(plainly(history))) {
-        expect([guarantee, found.get(guarantee as 'monotonic reads')?.broken], JSON.stringify(history)).toEqual([guarantee, broken])
+        const counted = expect(found.get(guarantee as 'monotonic reads')?.broken, `${guarantee} in ${JSON.stringify(history)}`)
+        // `plainly` lets any delete excuse a missing version. The references of `sessions` say which purges are possible.
+        if (spoilt.deletes === 0) counted.toBe(broken)
+        else counted.toBeGreaterThanOrEqual(broken)
         met.set(guarantee, (met.get(guarantee) ?? 0) + broken)
       }
       const verdict = sessionsChecker.check(history, LIMITS)
@@ -197,4 +200,28 @@ test('traversal cost grows about linearly with history length', SLOW, () => {
   })
   expect(small).toBeGreaterThan(1_000)
   expect(large / small).toBeLessThan(14)
+})
+
+describe('a purged delete explains a missing version only if', () => {
+  const verdictOf = (text: string): string => sessionsChecker.check(lineageScript(text), { timeMs: 1e9, configurations: 1e6 }).verdict
+  const own = 'c1 put A = c1.1 @ 0-10\nc1 del = c1.2 over c1.1 @ 20-30\nc1 get -> none = @ 40-50'
+  const other = 'c1 put A = c1.1 @ 0-10\nc2 del = c2.1 over c1.1 @ 20-\nc1 get -> none = @ 40-50'
+
+  test.each([own, other])('the version stays away: %s', (text) => {
+    expect(verdictOf(`${text}\nc1 get -> none = @ 60-70`)).toBe('valid')
+    expect(verdictOf(`${text}\nc1 get -> A = c1.1 @ 60-70`)).toBe('invalid')
+  })
+
+  test('the read shows what that delete depends on', () => {
+    const writes = 'c1 put A = c1.1 @ 0-10\nc1 del = c1.2 @ 20-30\nc1 put B = c1.3 @ 40-50'
+    expect(verdictOf(`${writes}\nc2 get -> A | B = c1.1 c1.3 @ 60-70`)).toBe('valid')
+    expect(verdictOf(`${writes}\nc2 get -> B = c1.3 @ 60-70`)).toBe('invalid')
+  })
+
+  test('the read shows nothing else that it deleted', () => {
+    const text = (over: string): string =>
+      `c1 put A = c1.1 @ 0-10\nc1 put B = c1.2 @ 20-30\nc2 del = c2.1 over ${over} @ 32-\nc3 get -> B = c1.2 @ 40-50`
+    expect(verdictOf(text('c1.1'))).toBe('valid')
+    expect(verdictOf(text('c1.1 c1.2'))).toBe('invalid')
+  })
 })

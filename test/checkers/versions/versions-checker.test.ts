@@ -71,6 +71,11 @@ describe('a lost version is reported with the read that misses it', () => {
     ['a phantom', 'c1 put A = c1.1 @ 0-10\nc3 get -> A | Z = c1.1 c9.1 @ 40-50', 'c9.1, which no client wrote'],
     ['a refused write', 'c1 put A = c1.1 @ 0-10\nc2 put Z = c2.1 ! @ 12-15\nc3 get -> A | Z = c1.1 c2.1 @ 40-50', 'had been refused'],
     ['a write read before it was asked', 'c3 get -> A = c1.1 @ 0-10\nc1 put A = c1.1 @ 20-30\nc3 get -> A = c1.1 @ 40-50', 'not begun'],
+    [
+      'one version with the values of two unanswered writes',
+      'c1 put A @ 0-\nc1 put B @ 5-\nc2 put C = c2.1 @ 0-10\nc3 get -> A = c1.1 @ 20-30\nc3 get -> B | C = c1.1 c2.1 @ 40-50',
+      'belongs to c1.1',
+    ],
     ['another value', 'c1 put A = c1.1 @ 0-10\nc3 get -> B = c1.1 @ 40-50', 'belongs to c1'],
   ])('%s', (_, text, named) => {
     const verdict = losses(text)
@@ -172,4 +177,26 @@ test('formats a lost write for the terminal', () => {
     '  c2   put x B     20.0   30.0  ok',
     '  c3   get x       40.0   50.0  B',
   ])
+})
+
+describe('an append happens before the read that shows it', () => {
+  /** Each append has read the versions that it supersedes. */
+  const check = (text: string): Verdict => {
+    const history = lineageScript(text).map(({ lineage, ...event }) =>
+      lineage === undefined ? event : { ...event, lineage: { seen: lineage.over, ...lineage } },
+    )
+    return versionsChecker.check(history, LIMITS)
+  }
+  const chain = (from: number): string =>
+    `c1 append b -> ab = c1.1 over c2.1 @ 0-50\nc3 get -> ab = c1.1 @ 10-20\nc2 put a = c2.1 @ ${from}-40\nc3 get -> ab = c1.1 @ 60-70`
+
+  test('and so does the write that it read', () => {
+    expect(check(chain(15)).verdict).toBe('valid')
+    expect(check(chain(25))).toMatchObject({ verdict: 'invalid', kind: 'nobody' })
+  })
+
+  test('so two cannot have read each other', () => {
+    const text = 'c1 append a -> ba = c1.1 over c2.1 @ 0-10\nc2 append b -> ab = c2.1 over c1.1 @ 0-10\nc3 get -> ab = c2.1 @ 20-30'
+    expect(check(text)).toMatchObject({ verdict: 'invalid', kind: 'nobody' })
+  })
 })

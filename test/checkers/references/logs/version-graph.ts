@@ -62,6 +62,11 @@ export function writeEffect(
   return (graph, write) => {
     const version = versionOf(write)
     const add = (added: Version): Graph => [...graph, added].sort((a, b) => a.begin - b.begin)
+    // A context can name an earlier write of unknown outcome only if that took effect.
+    const named = operations.filter(
+      (other) => other.outcome === 'info' && other.begin < write.begin && version.over.includes(madeBy(other) ?? ''),
+    )
+    if (!named.every((other) => has(graph, versionOf(other).name))) return []
     if (madeBy(write) !== undefined) return [add(version)]
     const names = unclaimed.filter((name) => name.startsWith(`${version.client}.`) && !has(graph, name))
     // A version that no read shows matters only as a purged tombstone.
