@@ -8,6 +8,11 @@ import { checkOrigin, type ReadReporter, readReporter } from './read-anomalies.t
 import { FAIL, OK, READ, type TransactionTable } from './transaction-table.ts'
 import { nameOf, resultText, valueText } from './transaction-text.ts'
 
+type DisorderReporter = (step: number, others: readonly number[], rest: () => string) => void
+
+/** A read, and those of its elements whose order counts. */
+type ShownOrder = readonly [step: number, elements: readonly number[]]
+
 export function inferListOrder(table: TransactionTable, findings: Findings): VersionOrder {
   const { versions } = table
   const count = versions.keyOf.length
@@ -17,27 +22,34 @@ export function inferListOrder(table: TransactionTable, findings: Findings): Ver
   const longestLength = new IntColumn(versions.keys.length)
   const reads = maximalReads(table)
   const report = readReporter(table, findings)
+  // Where a read may show appends that never commit, only the acknowledged ones have to fit one order.
+  const allowsDirtyReads = !findings.forbidden.has('G1a') && !findings.matchesElle
+  const isOrdered = (version: number): boolean => !allowsDirtyReads || table.outcome.get(table.writerOf(version)) === OK
+  const orderShownBy = (step: number): number[] => versions.elementsOf(table.list.get(step)).filter(isOrdered)
+  // Elle lets read-uncommitted have an `incompatible-order`, which a dirty read can cause.
+  const reportDisorder: DisorderReporter = (...finding) => report(allowsDirtyReads ? 'cyclic-versions' : 'incompatible-order', ...finding)
   for (const step of reads) {
-    const elements = versions.elementsOf(table.list.get(step))
-    checkElements(table, report, step, elements, seenBy)
-    if (!findings.matchesElle) for (const version of elements) checkEarlierAppend(table, report, step, version, seenBy)
+    const ordered = orderShownBy(step)
+    checkElements(table, report, step, seenBy)
+    checkAppendOrder(table, reportDisorder, step, ordered, findings.matchesElle)
     const key = versions.keyOf.get(table.version.get(step))
-    if (elements.length <= longestLength.get(key)) continue
+    if (ordered.length <= longestLength.get(key)) continue
     longestRead.set(key, step)
-    longestLength.set(key, elements.length)
+    longestLength.set(key, ordered.length)
   }
   const longestOf = (version: number): number => longestRead.get(versions.keyOf.get(version))
-  for (const step of reads)
-    if (longestOf(table.version.get(step)) !== step) reportDivergence(table, report, step, longestOf(table.version.get(step)))
+  const longestOrders = versions.keys.map((_, key) => orderShownBy(longestRead.get(key)))
+  for (const step of reads) {
+    const key = versions.keyOf.get(table.version.get(step))
+    if (longestRead.get(key) !== step)
+      checkPrefix(table, reportDisorder, [step, orderShownBy(step)], [longestRead.get(key), longestOrders[key] ?? []])
+  }
 
-  // Where a read may show a write that is never committed, it does not prove that the writer was.
-  const allowsDirtyReads = !findings.forbidden.has('G1a') && !findings.matchesElle
   const graph = new Digraph(count)
   const lastKnown = new IntColumn()
   for (let key = 0; key < versions.keys.length; key++) {
     let previous = versions.initialVersion.get(key)
-    for (const version of new Set(versions.elementsOf(table.list.get(longestRead.get(key))))) {
-      if (allowsDirtyReads && table.outcome.get(table.writerOf(version)) !== OK) continue
+    for (const version of new Set(longestOrders[key])) {
       graph.addEdge(previous, version, WW)
       previous = version
     }
@@ -82,20 +94,15 @@ function maximalReads(table: TransactionTable): number[] {
   return [...reads.values()]
 }
 
-function checkElements(table: TransactionTable, report: ReadReporter, step: number, elements: readonly number[], seenBy: IntColumn): void {
+function checkElements(table: TransactionTable, report: ReadReporter, step: number, seenBy: IntColumn): void {
   const text = (version: number): string => valueText(table, version)
   const name = (transaction: number): string => nameOf(table, transaction)
   let aborted = NONE
-  for (const version of elements) {
+  for (const version of table.versions.elementsOf(table.list.get(step))) {
     checkOrigin(table, report, step, version)
     const writer = table.writerOf(version)
-    const next = nextAppend(table, version)
     if (seenBy.get(version) === step)
       report('duplicate-elements', step, writer === NONE ? [] : [writer], () => `which contains ${text(version)} twice`)
-    else if (seenBy.get(next) === step) {
-      const rest = (): string => `where ${text(next)} precedes ${text(version)}, but ${name(writer)} appended them the other way round`
-      report('incompatible-order', step, [writer], rest)
-    }
     seenBy.set(version, step)
     if (table.outcome.get(writer) === FAIL) aborted = version
     if (table.outcome.get(writer) !== OK || aborted === NONE) continue
@@ -107,30 +114,50 @@ function checkElements(table: TransactionTable, report: ReadReporter, step: numb
   }
 }
 
-/** A list that has an element has the earlier appends of its transaction too. */
-function checkEarlierAppend(table: TransactionTable, report: ReadReporter, step: number, version: number, seenBy: IntColumn): void {
-  let earlier = table.previousStep.get(table.versions.writeStep.get(version))
-  while (table.role.get(earlier) === READ) earlier = table.previousStep.get(earlier)
-  if (earlier === NONE || seenBy.get(table.version.get(earlier)) === step) return
-  const writer = table.writerOf(version)
-  const rest = (): string =>
-    `without ${resultText(table, earlier)}, which ${nameOf(table, writer)} appended before ${valueText(table, version)}`
-  report('incompatible-order', step, [writer], rest)
+/** A list that has an element has the earlier appends of its transaction before it. Elle finds only those that come after it. */
+function checkAppendOrder(
+  table: TransactionTable,
+  report: DisorderReporter,
+  step: number,
+  elements: readonly number[],
+  matchesElle: boolean,
+): void {
+  const text = (version: number): string => valueText(table, version)
+  let places: ReadonlyMap<number, number> | undefined
+  for (const [place, version] of elements.entries()) {
+    const earlier = previousAppend(table, version)
+    if (earlier === NONE || earlier === elements[place - 1]) continue
+    places ??= new Map([...elements.entries()].reverse().map(([at, element]) => [element, at]))
+    const earlierPlace = places.get(earlier)
+    const writer = table.writerOf(version)
+    if (earlierPlace === undefined && !matchesElle)
+      report(step, [writer], () => `without ${text(earlier)}, which ${nameOf(table, writer)} appended before ${text(version)}`)
+    if (earlierPlace !== undefined && earlierPlace > place)
+      report(
+        step,
+        [writer],
+        () => `where ${text(version)} precedes ${text(earlier)}, but ${nameOf(table, writer)} appended them the other way round`,
+      )
+  }
 }
 
-/** Returns the version that the writer of `version` appended to the same key next, or NONE. */
-function nextAppend(table: TransactionTable, version: number): number {
-  let step = table.nextStep.get(table.versions.writeStep.get(version))
-  while (table.role.get(step) === READ) step = table.nextStep.get(step)
+/** Returns the version that the writer of `version` appended to the same key before it, or NONE. */
+function previousAppend(table: TransactionTable, version: number): number {
+  let step = table.previousStep.get(table.versions.writeStep.get(version))
+  while (table.role.get(step) === READ) step = table.previousStep.get(step)
   return table.version.get(step)
 }
 
-function reportDivergence(table: TransactionTable, report: ReadReporter, step: number, longest: number): void {
+function checkPrefix(table: TransactionTable, report: DisorderReporter, [step, mine]: ShownOrder, [longest, theirs]: ShownOrder): void {
+  const at = mine.findIndex((version, i) => version !== theirs[i])
+  if (at === -1) return
   const other = table.transactionOf.get(longest)
-  report('incompatible-order', step, [other], () => {
-    const [mine = [], theirs = []] = [step, longest].map((read) => table.versions.elementsOf(table.list.get(read)))
-    const at = mine.findIndex((version, i) => version !== theirs[i])
-    const [a, b] = [mine, theirs].map((elements) => valueText(table, elements[at] ?? NONE))
-    return `and ${nameOf(table, other)} as ${resultText(table, longest)}. Neither is a prefix of the other: element ${at + 1} is ${a} in one and ${b} in the other`
+  const differing = [mine, theirs].map((elements) => elements[at] ?? NONE)
+  const writers = differing.map((version) => table.writerOf(version)).filter((writer) => writer !== NONE)
+  report(step, [other, ...writers], () => {
+    const [a, b] = differing.map((version) => valueText(table, version))
+    const isWhole = ([read, { length }]: ShownOrder): boolean => length === table.versions.elementsOf(table.list.get(read)).length
+    const element = isWhole([step, mine]) && isWhole([longest, theirs]) ? 'element' : 'committed element'
+    return `and ${nameOf(table, other)} as ${resultText(table, longest)}. Neither is a prefix of the other: ${element} ${at + 1} is ${a} in one and ${b} in the other`
   })
 }

@@ -37,8 +37,7 @@ export function faultsOf(kind: Kind, level: Level): string[] {
   const lower = Object.keys(LOWER_LEVELS).filter((fault) => isBelow(levelWith(fault, level), level))
   if (level.visibility !== 'uncommitted') return [...lower, ...ANY_KIND, ...(kind === 'list-append' ? LISTS_ONLY : [])]
   if (kind === 'rw-register') return ['dirty write', 'circular information flow', 'garbage read']
-  // No order of commits gives diverging lists, yet the manual follows Elle and allows them here. So no form of this level makes them.
-  return [...lower, 'dirty write', 'dirty update', 'lost write', 'garbage read', 'duplicate elements']
+  return [...lower, 'dirty write', 'dirty update', 'lost write', 'garbage read', ...LISTS_ONLY]
 }
 
 function isBelow(a: Level, b: Level): boolean {

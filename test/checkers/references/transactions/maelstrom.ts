@@ -39,7 +39,8 @@ export function onTwoNodes(kind: Kind, model: Model): Reference {
     hasExecution: (operations) => reference.hasExecution(withoutGreetings(operations)),
     breaksStricterRule(operations) {
       const all = withoutGreetings(operations).map(transactionOf)
-      if (kind === 'rw-register' && all.some((reader) => seesMixedWrites(reader, all))) return true
+      const byNode = NODES.map((node) => withoutGreetings(operations).filter(({ invoke }) => invoke.node === node))
+      if (kind === 'rw-register' && byNode.some((own) => showsMixedWrites(own.map(transactionOf)))) return true
       if (LEVELS[model].visibility !== 'uncommitted') return false
       const isRead = (writer: Transaction): boolean => all.some((reader) => readsFrom(reader, writer, KEYS))
       // As in Elle, a write that was read has committed, and a register's write follows the version that its transaction read.
@@ -57,10 +58,12 @@ function overwrites({ steps }: Transaction, writer: Transaction): boolean {
   })
 }
 
-/** Whether two transactions that wrote both keys had ended before the reader, which sees one key of each. Only replicas may show that. */
-function seesMixedWrites(reader: Transaction, all: readonly Transaction[]): boolean {
-  const ended = all.filter(({ end, steps }) => end < reader.begin && KEYS.every((key) => writtenTo(key, steps).length > 0))
-  return somePair(ended, (a, b) => readsFrom(reader, a, KEYS.slice(0, 1)) && readsFrom(reader, b, KEYS.slice(1)))
+/** Whether two transactions that wrote both keys had ended before a reader, which sees one key of each. Only replicas may show that. */
+function showsMixedWrites(all: readonly Transaction[]): boolean {
+  return all.some((reader) => {
+    const ended = all.filter(({ end, steps }) => end < reader.begin && KEYS.every((key) => writtenTo(key, steps).length > 0))
+    return somePair(ended, (a, b) => readsFrom(reader, a, KEYS.slice(0, 1)) && readsFrom(reader, b, KEYS.slice(1)))
+  })
 }
 
 function isGreeting(steps: unknown): boolean {
