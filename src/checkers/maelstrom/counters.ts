@@ -7,13 +7,14 @@ import { type Json, numberText, parseExact } from '../../util/exact-json.ts'
 import { plural } from '../../util/plural.ts'
 import type { Verdict } from '../checker.ts'
 import { includesSum, type Range, withAnyOf } from '../counters/subset-sums.ts'
+import { EXPLAINED, invalid, type Judgement, judgeEach, undecided } from '../judgement.ts'
 import { witnessOf } from '../operation-helpers.ts'
 import type { Gap, WorkloadChecker } from './types.ts'
 import { argumentOf, eventAsEdn, finding, resultOf, whereAndWhen, workloadOperations } from './workload-operations.ts'
 
 /** Large and different deltas of unknown outcome can each double the number of ranges. Beyond this number, the verdict is `unknown`. */
 const MAX_RANGES = 100_000
-/** Beyond this number, a read before the end has only to lie between the lowest and the highest sum. */
+/** Beyond this number, a read before the end is compared only with the lowest and the highest sum. */
 const MAX_EARLY_RANGES = 256
 const MAX_SHOWN_RANGES = 5
 
@@ -49,7 +50,7 @@ export const checkCounter: WorkloadChecker = (history) => {
       )
     if (attempted.length === 0) return judge('unknown', 'the counter had no final read after the last add')
     const allowed = `${plural(adds.length, 'add allows', 'adds allow')} ${formatRanges(acceptable)}`
-    const impossible = errors.find((read) => findImpossibleRead([read], adds) !== null)
+    const impossible = errors.find((read) => judgeEarlyReads([read], adds).verdict === 'invalid')
     const first = impossible ?? errors[0]
     if (first === undefined) return judge('valid', `${allowed}, and ${plural(finalReads.length, 'final read fits', 'final reads fit')}`)
     const why = `the final read ${whereAndWhen(first)} answered ${valueRead(first)}, but ${allowed}`
@@ -57,10 +58,12 @@ export const checkCounter: WorkloadChecker = (history) => {
   }
   const judged = new Set(finalReads)
   const earlierReads = operations.filter((read) => read.f === 'read' && read.outcome === 'ok' && !judged.has(read))
+  const early = judgeEarlyReads(earlierReads, adds)
   return {
     verdict: verdict(),
+    unjudgedGaps: early.verdict === 'unknown' ? [early.why] : [],
     gaps: [
-      findImpossibleRead(earlierReads, adds),
+      early.verdict === 'invalid' ? { why: early.why, witness: early.witness } : null,
       errors.length > 0 ? null : findDisagreement(finalReads),
       findUnanswered(attempted),
     ].filter((gap) => gap !== null),
@@ -73,23 +76,29 @@ export const checkCounter: WorkloadChecker = (history) => {
 }
 
 /** A read may miss any add, but it must be a sum of deltas that were sent before it ended. */
-function findImpossibleRead(reads: readonly HistoryOperation[], adds: readonly HistoryOperation[]): Gap | null {
-  let sums: readonly Range[] = [[0n, 0n]]
+function judgeEarlyReads(reads: readonly HistoryOperation[], adds: readonly HistoryOperation[]): Judgement {
+  let sums: readonly Range[] | null = [[0n, 0n]]
   let [low, high, next] = [0n, 0n, 0]
-  for (const read of reads.toSorted((a, b) => a.end - b.end)) {
-    for (let add = adds[next]; add !== undefined && add.begin < read.end; add = adds[++next]) {
-      if (add.outcome === 'fail') continue
-      const delta = deltaOf(add)
-      if (delta < 0n) low += delta
-      else high += delta
-      sums = withAnyOf(sums, [delta], MAX_EARLY_RANGES) ?? [[low, high]]
-    }
-    const value = valueRead(read)
-    if (includesSum(sums, value)) continue
-    const why = `a read ${whereAndWhen(read)} answered ${value}, but the adds sent by then allow only ${formatRanges(sums)}`
-    return { why, witness: witnessOf([...adds.slice(0, next), read]) }
-  }
-  return null
+  return judgeEach(
+    reads.toSorted((a, b) => a.end - b.end),
+    (read) => {
+      for (let add = adds[next]; add !== undefined && add.begin < read.end; add = adds[++next]) {
+        if (add.outcome === 'fail') continue
+        const delta = deltaOf(add)
+        if (delta < 0n) low += delta
+        else high += delta
+        sums &&= withAnyOf(sums, [delta], MAX_EARLY_RANGES)
+      }
+      const value = valueRead(read)
+      const allowed = sums ?? [[low, high]]
+      if (!includesSum(allowed, value)) {
+        const why = `a read ${whereAndWhen(read)} answered ${value}, but the adds sent by then allow only ${formatRanges(allowed)}`
+        return invalid(why, [...adds.slice(0, next), read])
+      }
+      const isSum = sums !== null || value === low || value === high
+      return isSum ? EXPLAINED : undecided('the adds have too many possible sums to check each read before the final ones')
+    },
+  )
 }
 
 function findDisagreement([first, ...others]: readonly HistoryOperation[]): Gap | null {

@@ -74,3 +74,10 @@ test.each<[string, string, boolean, Operation[]]>([
   expect(isSafetyViolation(answers)).toBe(isSafety)
   expect(decisiveCheck({ validity: 'invalid', checks: [timeouts, answers] })).toBe(isSafety ? answers : timeouts)
 })
+
+test('an early read of a counter with too many possible sums is not judged', () => {
+  const adds = Array.from({ length: 12 }, (_, at): Operation => ({ f: 'add', value: 3 ** at * 2 }))
+  const early: Operation = { f: 'read', value: null, reply: 3 }
+  expect(check('g-counter', [...adds.slice(0, 4), early])).toMatchObject({ gaps: [expect.anything()], unjudgedGaps: [] })
+  expect(check('g-counter', [...adds, early])).toMatchObject({ gaps: [], unjudgedGaps: [expect.anything()] })
+})
