@@ -90,3 +90,10 @@ describe('the verdict is unknown, not valid, for', () => {
     expect(judge('c1 put A @ 0-\nc2 get -> none @ 10-20').verdict).toBe('unknown')
   })
 })
+
+test('adds with too many possible sums to try are not passed', () => {
+  const amounts = Array.from({ length: 30 }, (_, at) => 5 ** (at % 20) * (at < 20 ? 4 : 12))
+  const unanswered = amounts.map((amount) => `c2 add ${amount} @ 0-`)
+  const text = ['c1 add 1 -> 1 @ 0-10', ...unanswered, `c3 get -> ${5 ** 19 + 2} @ 40-50`].join('\n')
+  expect(judge(text).verdict).toBe('unknown')
+})

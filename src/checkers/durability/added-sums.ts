@@ -3,7 +3,7 @@ import type Big from 'big.js'
 import { groupBy } from '../../util/group-by.ts'
 import { includesSum, inUnitsOf, withCopiesOf } from '../counters/subset-sums.ts'
 import type { KvOperation, RegisterValue } from '../linearizability/register-model.ts'
-import { areAll, type Copies, type Fit, isRepeatable, type LastWrites, numberOf, operandOf, valueWrittenBy } from './last-writes.ts'
+import { areAll, type Copies, type Fit, fitIf, isRepeatable, type LastWrites, numberOf, operandOf, valueWrittenBy } from './last-writes.ts'
 
 const MAX_RANGES = 100_000
 
@@ -39,7 +39,7 @@ export function fitsSum({ changes }: LastWrites, { due, sum, read }: AddedSum, c
   const groups = [...groupBy(changes, operandOf).values()].map((same) => ({ same, amount: amountOf(same[0] as KvOperation) as Big }))
   const inUnits = inUnitsOf(groups.map(({ amount }) => amount))
   const extra = inUnits(read.minus(sum))
-  if (extra === null || extra === 0n) return extra === 0n
+  if (extra === null || extra === 0n) return fitIf(extra === 0n)
   const dueByOperand = groupBy(due, operandOf)
   const amounts = groups.map(({ same, amount }) => {
     const units = inUnits(amount) as bigint
@@ -50,5 +50,5 @@ export function fitsSum({ changes }: LastWrites, { due, sum, read }: AddedSum, c
     return { amount: units, count }
   })
   const ranges = withCopiesOf([[0n, 0n]], amounts, MAX_RANGES)
-  return ranges === null ? null : includesSum(ranges, extra)
+  return ranges === null ? 'gave-up' : fitIf(includesSum(ranges, extra))
 }

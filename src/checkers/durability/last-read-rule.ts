@@ -22,6 +22,7 @@ import {
   asOptional,
   type Copies,
   type Fit,
+  fitIf,
   isOverwrite,
   isResent,
   type LastWrites,
@@ -66,13 +67,13 @@ export function judgeLastRead(history: KeyHistory): Judgement {
 function judgeValue(history: KeyHistory, writes: readonly KvOperation[], value: RegisterValue): Judgement {
   const last = lastWritesOf(writes, history.read, value)
   const { changes } = last
-  if (changes.length === 0) return fits(last, 'once') ? EXPLAINED : explainOverwrites(history, writes, value)
+  if (changes.length === 0) return fits(last, 'once') === 'yes' ? EXPLAINED : explainOverwrites(history, writes, value)
   const missingAppend = findMissingAppend(last)
   if (missingAppend !== undefined) return violation(history, 'lost', describeMissingAppend(missingAppend, last.read), [missingAppend])
   const isSum = addedSumOf(last) !== null
   if (!isSum && isLinearizable(history, writes)) return EXPLAINED
   const once = fits(last, 'once')
-  if (once === true || (once === null && isSum && isLinearizable(history, writes))) return EXPLAINED
+  if (once === 'yes' || (once === 'gave-up' && isSum && isLinearizable(history, writes))) return EXPLAINED
 
   // Changes that all move the value one way leave a trace of each, however often the others are repeated.
   const isOneWay = areAll(changes, 'append') || signOf(changes) !== 0
@@ -82,23 +83,23 @@ function judgeValue(history: KeyHistory, writes: readonly KvOperation[], value: 
     key: history.key,
   })
   const twice = fits(last, 'twice')
-  if (isOneWay && (twice === true || (hasResent && fits(last, 'resent') === true))) return EXPLAINED
-  const often = isOneWay && fits(last, 'any')
-  if (often === true && twice === false) return doubt('which needs a write that took effect more than twice, or after its answer')
-  if (twice === true || (hasResent && !isOneWay)) return doubt('which a lost write explains as well as a repeated one')
-  if (twice === null || often === null)
+  if (isOneWay && (twice === 'yes' || (hasResent && fits(last, 'resent') === 'yes'))) return EXPLAINED
+  const often = isOneWay ? fits(last, 'any') : 'no'
+  if (often === 'yes' && twice === 'no') return doubt('which needs a write that took effect more than twice, or after its answer')
+  if (twice === 'yes' || (hasResent && !isOneWay)) return doubt('which a lost write explains as well as a repeated one')
+  if (twice === 'gave-up' || often === 'gave-up')
     return doubt('and its writes have too many orders to try. Check "linearizable" instead, which for a file is the model kv')
   return explainChanges(history, writes, last)
 }
 
 function fits(last: LastWrites, copies: Copies): Fit {
   const { overwrites, changes, value, mayBeInitial } = last
-  if (changes.length === 0) return (mayBeInitial && value === null) || overwrites.some((write) => valueWrittenBy(write) === value)
+  if (changes.length === 0) return fitIf((mayBeInitial && value === null) || overwrites.some((write) => valueWrittenBy(write) === value))
   const sum = addedSumOf(last)
   if (sum === null) return searchWrites(last, copies)
   const fit = fitsSum(last, sum, copies)
   const hasOrder = changes.filter(({ open }) => !open).length > sum.due.length + 1
-  return fit === true && hasOrder ? searchWrites(last, copies) : fit
+  return fit === 'yes' && hasOrder ? searchWrites(last, copies) : fit
 }
 
 /** The values that adds and appends answer reveal their order, which spares the search that ignores them. */
@@ -163,7 +164,7 @@ function explainChanges(history: KeyHistory, writes: readonly KvOperation[], las
       read,
       value,
     )
-    if (fits(without, 'once') !== true) continue
+    if (fits(without, 'once') !== 'yes') continue
     const why = `${describeOperation(lost.operation)} was confirmed at ${timeOf(lost.operation)}, but ${answer}, as if it had never happened`
     return violation(history, 'lost', why, [...shown, ...without.overwrites, ...without.changes])
   }

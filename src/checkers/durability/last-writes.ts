@@ -76,5 +76,9 @@ export function asOptional(write: KvOperation): KvOperation {
   return { ...write, open: true, end: Number.POSITIVE_INFINITY }
 }
 
-/** Null means that a search gave up. */
-export type Fit = boolean | null
+/** Whether some writes can give a read. */
+export type Fit = 'yes' | 'no' | 'gave-up'
+
+export function fitIf(holds: boolean): Fit {
+  return holds ? 'yes' : 'no'
+}

@@ -30,7 +30,8 @@ interface KeyState {
 export function searchWrites(writes: LastWrites, copies: Copies): Fit {
   const answered = [...writes.overwrites, ...writes.changes].filter(({ open }) => !open)
   const outcome = searchExecution([...answered, writes.read], new WriteModel(writes, copies))
-  return outcome.found || (outcome.isExhaustive ? false : null)
+  if (outcome.found) return 'yes'
+  return outcome.isExhaustive ? 'no' : 'gave-up'
 }
 
 class WriteModel implements Model<KeyState, KvOperation> {
