@@ -39,7 +39,8 @@ export function judgeSteps(table: StepTable, counts: Counts, limits: CheckLimits
     if (table.isObservation(row)) return checkSteps(table, counts, limits)
     hasWrite ||= table.isMutation(row)
   }
-  if (table.isEmpty || (!hasWrite && counts.operations > 0)) return checkSteps(table, counts, limits)
+  const hasFailedAll = !hasWrite && counts.operations > 0 && counts.open === 0
+  if (table.isEmpty || hasFailedAll) return checkSteps(table, counts, limits)
   return { ...nothingJudged(`no read was answered, so ${hasWrite ? 'no write' : 'nothing'} could be checked`), ...counts }
 }
 
