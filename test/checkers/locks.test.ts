@@ -97,3 +97,11 @@ test('key-value checkers ignore lock operations', () => {
   const events = history(given('c1', 1, 1, 0, 10), { client: 'c1', f: 'get', at: [3, 4] })
   expect(keyValueOnly(linearizabilityChecker).check(events, LIMITS)).toMatchObject({ verdict: 'valid', operations: 1 })
 })
+
+test('a resumed run may begin with a held lock, but not with two holders', () => {
+  const earlier: Told = { client: 'earlier-run', f: 'lock', at: [0, 1], type: 'info' }
+  const renewal = { ...given('c1', 10, 7, 1_000, 5_000), f: 'renew' }
+  expect(verdict(renewal, given('c2', 20, 8, 5_000, 9_000)).verdict).toBe('unknown')
+  expect(verdict(earlier, renewal, given('c2', 20, 8, 5_000, 9_000)).verdict).toBe('valid')
+  expect(verdict(earlier, renewal, given('c2', 20, 8, 2_000, 9_000)).verdict).toBe('invalid')
+})

@@ -44,7 +44,7 @@ function checkElements(operations: readonly HistoryOperation[], elements: readon
   const namesOf = (found: readonly QueueElement[]): string => formatElementList(found.map(({ name }) => name))
   const violation = (what: string, found: readonly QueueElement[], rest: readonly HistoryOperation[] = [], shown = 1) => {
     const witness = found.slice(0, shown).flatMap(({ enqueues, dequeues }) => [...enqueues, ...dequeues])
-    return invalid(`${namesOf(found)} ${what}`, [...witness, ...rest])
+    return invalid(`${found.length > 1 ? 'each of ' : ''}${namesOf(found)} ${what}`, [...witness, ...rest])
   }
   const phantoms = elements.filter(({ enqueues }) => enqueues.length === 0)
   if (phantoms.length > 0) return violation('was dequeued, but never enqueued', phantoms)
