@@ -50,9 +50,12 @@ export function classifyWrites(graph: VersionGraph, failedWrites: FailedWrites):
   const covered = withAncestors(graph, last.seen)
   const deletes = [...graph.versions.values()].filter((version) => version.deletes && version.write.begin < end)
   const accountedFor = withAncestors(graph, [...last.seen, ...deletes.map(({ name }) => name)])
-  const missing = ackedBeforeRead.filter((version) => !version.deletes && !accountedFor.has(version.name))
   const descendants = descendantsOf(graph, last.seen)
-  const undone = ackedBeforeRead.filter((version) => version.deletes && !covered.has(version.name) && descendants.has(version.name))
+  const isReverted = ({ name }: WrittenVersion): boolean => !covered.has(name) && descendants.has(name)
+  const undone = ackedBeforeRead.filter((version) => version.deletes && isReverted(version))
+  // A delete of unknown outcome explains that a put is absent, but not that the value before it is back.
+  const isLost = (put: WrittenVersion): boolean => !accountedFor.has(put.name) || (undone.length === 0 && isReverted(put))
+  const missing = ackedBeforeRead.filter((version) => !version.deletes && isLost(version))
   const vague = missing.length + undone.length === 0 ? null : findPossibleSuperseder(graph, last, accountedFor)
   return {
     ...base,

@@ -68,6 +68,11 @@ describe('a lost version is reported with the read that misses it', () => {
       'c1 put A = c1.1 @ 0-10\nc1 put B = c1.2 over c1.1 @ 12-15\nc2 del = c2.1 over c1.2 @ 20-30\nc3 get -> A = c1.1 @ 40-50',
       "c2's del",
     ],
+    [
+      'a put under an unknown delete, with the older value back',
+      'c1 put A = c1.1 @ 0-10\nc1 put B = c1.2 over c1.1 @ 12-15\nc2 del = c2.1 over c1.2 @ 20-\nc3 get -> A = c1.1 @ 40-50',
+      "c1's put of the value B",
+    ],
     ['a phantom', 'c1 put A = c1.1 @ 0-10\nc3 get -> A | Z = c1.1 c9.1 @ 40-50', 'c9.1, which no client wrote'],
     ['a refused write', 'c1 put A = c1.1 @ 0-10\nc2 put Z = c2.1 ! @ 12-15\nc3 get -> A | Z = c1.1 c2.1 @ 40-50', 'had been refused'],
     ['a write read before it was asked', 'c3 get -> A = c1.1 @ 0-10\nc1 put A = c1.1 @ 20-30\nc3 get -> A = c1.1 @ 40-50', 'not begun'],

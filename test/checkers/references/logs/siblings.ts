@@ -50,7 +50,7 @@ function hasExecution(operations: readonly HistoryOperation[], guarantee: Guaran
   const canRead = (graph: Graph, read: HistoryOperation): boolean =>
     showsWrittenVersions(graph, read) &&
     !(guarantee.dropsSuperseded && read.f === 'get' && showsSuperseded([...graph, ...recorded], read)) &&
-    !(guarantee.freshReads === 'all' && goesBack(graph, read, owedTo(read))) &&
+    !goesBack(graph, read, owedTo(read)) &&
     canReflect(graph, read, owedTo(read))
   const effective = operations.filter((operation) => isRead(operation) || isWrite(operation))
   return possible<Graph>(effective, [], (graph, operation) => {
