@@ -63,6 +63,7 @@ export class ClientEndpoint implements ClientConnection {
       core,
       socket: options.socket,
       clock: new SkewedClock(NO_CLOCK_FAULT, options.clock),
+      userCode: options.clock?.userCode,
       onTurn: ({ results, events }) => {
         for (const event of events) {
           if (event.type === PRINT_EVENT) options.onPrint?.(event)

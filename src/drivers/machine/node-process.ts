@@ -252,6 +252,9 @@ export class NodeProcess extends SupervisedProcess implements NodeHandle {
       case 'events':
         this.#options.onEvents(message.events)
         return
+      case 'slow-handler':
+        if (!this.wasJustResumed) this.#options.clock.userCode?.onSlow(this.id, message.handler)
+        return
       case 'inspected':
         if (message.copy !== undefined && this.lastReport !== null) this.lastReport = { ...this.lastReport, copy: message.copy }
         if (message.counters !== undefined && this.lastReport?.host)

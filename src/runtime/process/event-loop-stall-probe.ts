@@ -16,10 +16,17 @@ export interface MeasuredStall {
 
 export interface StallProbeOptions {
   readonly everyMs: number
-  readonly clock: Pick<RunClock, 'beat' | 'dilationLagMs' | 'speed'>
+  readonly clock: Pick<RunClock, 'beat' | 'dilationLagMs' | 'speed' | 'userCode'>
   /** Set if the process runs the user's code. Its computing then takes lab time, and is no stall of the machine. */
   readonly runsUserCode?: boolean
   onStall?(stall: MeasuredStall): void
+}
+
+interface Reading {
+  readonly atMs: number
+  readonly lagMs: number
+  readonly cpuMs: number | null
+  readonly handlerMs: number
 }
 
 const NO_STALL: MeasuredStall = { ms: 0, labMs: 0 }
@@ -27,7 +34,7 @@ const NO_STALL: MeasuredStall = { ms: 0, labMs: 0 }
 export class StallProbe {
   readonly #options: StallProbeOptions
   readonly #timer: NodeJS.Timeout
-  #last: { readonly atMs: number; readonly lagMs: number; readonly cpuMs: number | null }
+  #last: Reading
   #longest = NO_STALL
 
   constructor(options: StallProbeOptions) {
@@ -56,18 +63,21 @@ export class StallProbe {
     clearInterval(this.#timer)
   }
 
-  #read(): { readonly atMs: number; readonly lagMs: number; readonly cpuMs: number | null } {
+  #read(): Reading {
     const { clock, runsUserCode } = this.#options
-    return { atMs: performance.now(), lagMs: clock.dilationLagMs, cpuMs: runsUserCode === true ? usedCpuMs() : null }
+    const handlerMs = clock.userCode?.ownMs ?? 0
+    return { atMs: performance.now(), lagMs: clock.dilationLagMs, cpuMs: runsUserCode === true ? usedCpuMs() : null, handlerMs }
   }
 
   #measure(): void {
     const { everyMs, clock, onStall } = this.#options
     const [before, now] = [this.#last, this.#read()]
     this.#last = now
-    const ms = Math.round(now.atMs - before.atMs - everyMs)
+    const handlerMs = now.handlerMs - before.handlerMs
+    const ms = Math.round(now.atMs - before.atMs - everyMs - handlerMs)
     if (ms <= Math.min(STALL_MS, this.#longest.ms)) return
-    const excusedMs = now.lagMs - before.lagMs + (now.cpuMs ?? 0) - (before.cpuMs ?? 0)
+    const otherCpuMs = Math.max(0, (now.cpuMs ?? 0) - (before.cpuMs ?? 0) - handlerMs)
+    const excusedMs = now.lagMs - before.lagMs + otherCpuMs
     const stall = { ms, labMs: ms > STALL_MS ? Math.round(Math.max(0, ms - excusedMs) * clock.speed) : 0 }
     if (ms > this.#longest.ms) this.#longest = stall
     if (ms > STALL_MS) onStall?.(stall)

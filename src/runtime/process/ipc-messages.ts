@@ -6,6 +6,7 @@ import type { Settings } from '../../protocol/mode.ts'
 import type { NodeProgress } from '../../protocol/node-progress.ts'
 import type { ProcessUsage } from '../../util/io/procfs.ts'
 import type { SharedClock } from '../../util/io/run-clock.ts'
+import type { SlowHandler } from '../../util/io/user-code-timer.ts'
 import type { CoreCounters } from '../node/counters.ts'
 
 /**
@@ -106,6 +107,7 @@ export type FromChild =
   | { readonly type: 'bound'; readonly port: number }
   | { readonly type: 'status'; readonly status: unknown; readonly host: HostStatus; readonly copy?: WatchedKey }
   | { readonly type: 'events'; readonly events: readonly MachineEvent[] }
+  | { readonly type: 'slow-handler'; readonly handler: SlowHandler }
   /** The answer to a query for the status comes with the node's `copy` of the watched key and its counters, as a periodic status does. */
   | {
       readonly type: 'inspected'

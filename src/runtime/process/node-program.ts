@@ -71,6 +71,8 @@ export class NodeProgram {
     this.#config = config
     this.#runClock = RunClock.join(config.runClock)
     this.#clock = new SkewedClock(config.clock, this.#runClock)
+    const { userCode } = this.#runClock
+    if (userCode !== null) userCode.onSlow = (_, handler) => this.#parent.send({ type: 'slow-handler', handler })
   }
 
   /** Opens the disk and the socket, sends `bound` to the lab, and waits for its `go`. Any later failure halts the process. */
@@ -92,6 +94,7 @@ export class NodeProgram {
       const options = {
         core,
         clock: this.#clock,
+        userCode: this.#runClock.userCode,
         onTurn: (turn: Turn) => {
           const isElected = turn.events.some(({ type }) => type === leaderLabelsOf(mode).event)
           this.#onTurn(turn, isElected)

@@ -40,6 +40,9 @@ export abstract class DilatedClock {
     return this.lease.paceAfter === 1 ? 0 : Math.max(0, hostNs - this.lease.endNs) / 1e6
   }
 
+  /** Keeps time from waiting for this thread while it runs a user's handler. Call the result when the handler has returned. */
+  abstract enterUserCode(thread: number): () => void
+
   /** Returns a host time for which `lease` is exact. */
   protected abstract currentHostNs(): number
 }
@@ -49,6 +52,8 @@ export class LeaseGrantor extends DilatedClock {
   readonly #slots = new Map<string, number>()
   /** Null once it is closed. */
   #file: LeaseFile | null
+  /** How long time had been held before the last handler, which does not end the wait for another process. */
+  #heldBeforeMs = 0
 
   /** Creates the file. Time keeps the host's pace until the first `renew`. */
   constructor(path: string, hostNs: () => number) {
@@ -62,7 +67,7 @@ export class LeaseGrantor extends DilatedClock {
   admit(name: string, cpuMs: Heartbeat['cpuMs']): SharedDilation {
     const slot = this.#slots.get(name) ?? this.#slots.size
     this.#slots.set(name, slot)
-    attempt(() => this.#file?.writeHeartbeat(slot, { dueMs: this.nowNs() / 1e6, cpuMs }))
+    attempt(() => this.#file?.writeHeartbeat(slot, { dueMs: this.nowNs() / 1e6, cpuMs, handlerThread: null }))
     return { file: this.#path, slot, startWallMs: this.startWallMs }
   }
 
@@ -75,6 +80,19 @@ export class LeaseGrantor extends DilatedClock {
   /** Lets time keep the host's pace until the dilated time `untilMs`, and slows it down from then on. */
   renew(untilMs: number): void {
     this.#publish(renewed(this.lease, this.hostNs(), untilMs * 1e6, MIN_PACE))
+    if (this.lease.endNs > this.hostNs()) this.#heldBeforeMs = 0
+  }
+
+  override get heldMs(): number {
+    return this.lease.paceAfter === 1 ? 0 : this.#heldBeforeMs + super.heldMs
+  }
+
+  /** This thread cannot renew the lease meanwhile, so time waits for nobody. */
+  enterUserCode(): () => void {
+    if (this.lease.paceAfter === 1) return () => {}
+    this.#heldBeforeMs = this.heldMs
+    this.keepRealTime()
+    return () => this.renew(0)
   }
 
   /** Lets time keep the host's pace until the next `renew`. The others read the file again from the dilated time `untilMs` on. */
@@ -107,6 +125,8 @@ export class LeaseGrantor extends DilatedClock {
 export class LeaseFollower extends DilatedClock {
   readonly #file: LeaseFile
   readonly #slot: number
+  /** Null before the first heartbeat, while the slot has what the lab wrote into it. */
+  #heartbeat: Heartbeat | null = null
 
   constructor({ file, slot, startWallMs }: SharedDilation, hostNs: () => number) {
     super(hostNs, startWallMs)
@@ -116,7 +136,18 @@ export class LeaseFollower extends DilatedClock {
 
   /** Tells the lab that this thread runs, and that its next heartbeat comes in `nextMs`. */
   beat(nextMs: number, cpuMs: Heartbeat['cpuMs']): void {
-    attempt(() => this.#file.writeHeartbeat(this.#slot, { dueMs: this.nowNs() / 1e6 + nextMs, cpuMs }))
+    this.#heartbeat = { dueMs: this.nowNs() / 1e6 + nextMs, cpuMs, handlerThread: null }
+    this.#write(this.#heartbeat)
+  }
+
+  enterUserCode(handlerThread: number): () => void {
+    const heartbeat = this.#heartbeat ?? { dueMs: this.nowNs() / 1e6, cpuMs: null, handlerThread: null }
+    this.#write({ ...heartbeat, handlerThread })
+    return () => this.#write(heartbeat)
+  }
+
+  #write(heartbeat: Heartbeat): void {
+    attempt(() => this.#file.writeHeartbeat(this.#slot, heartbeat))
   }
 
   /** After the end of its lease, every reading looks at the file. Otherwise a reply could get an earlier time than its request. */

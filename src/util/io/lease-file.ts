@@ -6,7 +6,8 @@ import { closeSync, openSync, readSync, rmSync, writeSync } from 'node:fs'
 import type { TimeLease } from '../time-lease.ts'
 
 const LEASE_BYTES = 4 * Float64Array.BYTES_PER_ELEMENT
-const SLOT_BYTES = 2 * Float64Array.BYTES_PER_ELEMENT
+const SLOT_NUMBERS = 3
+const SLOT_BYTES = SLOT_NUMBERS * Float64Array.BYTES_PER_ELEMENT
 /** A read that overlaps a write may return parts of two leases, which the sum reveals. */
 const MAX_READS = 3
 
@@ -16,6 +17,8 @@ export interface Heartbeat {
   readonly dueMs: number
   /** The CPU time that the process has used so far, if its computing takes lab time; otherwise null. */
   readonly cpuMs: number | null
+  /** The id of its thread while that runs a user's handler; otherwise null. */
+  readonly handlerThread: number | null
 }
 
 export class LeaseFile {
@@ -51,16 +54,16 @@ export class LeaseFile {
   }
 
   readHeartbeats(slots: number): Heartbeat[] {
-    const numbers = new Float64Array(2 * slots)
+    const numbers = new Float64Array(SLOT_NUMBERS * slots)
     readSync(this.#fd, numbers, 0, slots * SLOT_BYTES, LEASE_BYTES)
     return Array.from({ length: slots }, (_, slot) => {
-      const cpuMs = numbers[2 * slot + 1] ?? Number.NaN
-      return { dueMs: numbers[2 * slot] ?? 0, cpuMs: Number.isNaN(cpuMs) ? null : cpuMs }
+      const [dueMs = 0, cpuMs = 0, thread] = numbers.subarray(SLOT_NUMBERS * slot, SLOT_NUMBERS * (slot + 1))
+      return { dueMs, cpuMs: Number.isNaN(cpuMs) ? null : cpuMs, handlerThread: thread || null }
     })
   }
 
-  writeHeartbeat(slot: number, { dueMs, cpuMs }: Heartbeat): void {
-    writeSync(this.#fd, Float64Array.of(dueMs, cpuMs ?? Number.NaN), 0, SLOT_BYTES, LEASE_BYTES + slot * SLOT_BYTES)
+  writeHeartbeat(slot: number, { dueMs, cpuMs, handlerThread }: Heartbeat): void {
+    writeSync(this.#fd, Float64Array.of(dueMs, cpuMs ?? Number.NaN, handlerThread ?? 0), 0, SLOT_BYTES, LEASE_BYTES + slot * SLOT_BYTES)
   }
 
   remove(): void {

@@ -48,6 +48,10 @@ export function processStat(pid: number, folder?: string): ProcessStat | null {
   return state === undefined || start === undefined ? null : { state, start, cpuTicks: Number(fields[11]) + Number(fields[12]) }
 }
 
+export function threadStat(pid: number, thread: number): ProcessStat | null {
+  return processStat(thread, procPath(`${pid}/task`))
+}
+
 /** Returns the numeric entries of a folder in /proc, which are process or thread ids; none if it cannot be read. */
 export function listProcIds(folder: string): number[] {
   try {
@@ -93,7 +97,7 @@ export function ownUsage(): ProcessUsage | null {
 }
 
 /** Linux reports processor time in ticks of 10 ms (USER_HZ). */
-const TICK_US = 10_000
+export const TICK_MS = 10
 
 export function usedCpuMs(): number {
   const { user, system } = process.cpuUsage()
@@ -104,7 +108,7 @@ export function usedCpuMs(): number {
 export function cpuMsOf(pid: number): number | null {
   const table = sampledPsTable()
   const stat = table === null ? processStat(pid) : table.get(pid)
-  return stat == null ? null : (stat.cpuTicks * TICK_US) / 1000
+  return stat == null ? null : stat.cpuTicks * TICK_MS
 }
 
 /** Bounds the cost of reading a program that forks without end. */
@@ -121,5 +125,5 @@ export function processTreeUsage(root: number): ProcessUsage | null {
     ticks += stat?.cpuTicks ?? 0
     rssKb += residentKb(pid, 'VmRSS', table)
   }
-  return { rssBytes: rssKb * 1024, cpuUs: ticks * TICK_US }
+  return { rssBytes: rssKb * 1024, cpuUs: ticks * TICK_MS * 1000 }
 }

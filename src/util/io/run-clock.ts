@@ -10,6 +10,7 @@
 import { appendFileSync, closeSync, openSync, readSync, statSync } from 'node:fs'
 import { hostNsAt, labNsAt, type SpeedChange, speedAt } from '../lab-time.ts'
 import { type DilatedClock, LeaseFollower, LeaseGrantor, type SharedDilation } from './dilated-clock.ts'
+import { UserCodeTimer } from './user-code-timer.ts'
 
 const REFRESH_NS = 50e6
 const NOTICE_NS = 2 * REFRESH_NS
@@ -23,6 +24,7 @@ export interface SharedClock {
   readonly startNs: string
   readonly speedFile: string | null
   readonly dilation?: SharedDilation | undefined
+  readonly timesUserCode?: true
 }
 
 /** One line of the speed file. `wallMs` is the lab's wall clock at the change. */
@@ -39,6 +41,7 @@ export class RunClock {
   readonly #speedFile: string | null
   readonly #changes: RecordedChange[] = []
   #dilated: DilatedClock | null = null
+  #userCode: UserCodeTimer | null = null
   #fileBytes = 0
   /** The dilated time at which the speed file must be looked at again. */
   #refreshAtNs = 0
@@ -47,9 +50,10 @@ export class RunClock {
   #speedBeforePause: number | null = null
   readonly #jumpListeners = new Set<() => void>()
 
-  static join({ startNs, speedFile, dilation }: SharedClock): RunClock {
+  static join({ startNs, speedFile, dilation, timesUserCode }: SharedClock): RunClock {
     const clock = new RunClock(BigInt(startNs), undefined, speedFile)
     if (dilation !== undefined) clock.#dilated = new LeaseFollower(dilation, () => clock.#hostNs())
+    if (timesUserCode) clock.timeUserCode()
     return clock
   }
 
@@ -67,9 +71,21 @@ export class RunClock {
     return grantor
   }
 
+  /** Declares that the run's nodes and clients are a user's code. Call it after `dilate`, and before the clock is shared. */
+  timeUserCode(): UserCodeTimer {
+    this.#userCode = new UserCodeTimer(this.#dilated)
+    return this.#userCode
+  }
+
+  /** Null if the run has no user's code, or is simulated. */
+  get userCode(): UserCodeTimer | null {
+    return this.#userCode
+  }
+
   /** Returns the clock for the thread or process of this name. `cpuMs` is as in `LeaseGrantor.admit`. */
   shareWith(name: string, cpuMs: number | null = null): SharedClock {
-    return { startNs: String(this.startNs), speedFile: this.#speedFile, dilation: this.#grantor?.admit(name, cpuMs) }
+    const dilation = this.#grantor?.admit(name, cpuMs)
+    return { startNs: String(this.startNs), speedFile: this.#speedFile, dilation, ...(this.#userCode !== null && { timesUserCode: true }) }
   }
 
   /** See `LeaseFollower.beat`. */

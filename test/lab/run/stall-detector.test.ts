@@ -12,7 +12,7 @@ afterEach(() => {
   vi.restoreAllMocks()
 })
 
-function watch(clock?: { speed: number; dilationLagMs: number }): ThreadStall[] {
+function watch(clock?: { speed: number; dilationLagMs: number; userCode?: { ownMs: number } }): ThreadStall[] {
   nowMs += 1
   vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] })
   vi.spyOn(performance, 'now').mockImplementation(() => nowMs)
@@ -112,4 +112,25 @@ test('the lab time of a stall leaves out how long time has waited', async () => 
   tickAt(nowMs + TICK_MS + 2_000)
   await reports()
   expect(stalls).toMatchObject([{ ms: 2_000, labMs: 200 }])
+})
+
+test("the time in a user's client role is no stall, however long, unless the lab was suspended in it", async () => {
+  const userCode = { ownMs: 0 }
+  const stalls = watch({ speed: 1, dilationLagMs: 0, userCode })
+  for (const [ms, ownMs] of [
+    [12_000, 12_000],
+    [1_000, 700],
+  ]) {
+    userCode.ownMs += ownMs
+    tickAt(nowMs + TICK_MS + ms)
+    await reports()
+  }
+  userCode.ownMs += 2_000
+  tickAt(nowMs + TICK_MS + 2_000)
+  signalAt(nowMs)
+  await reports()
+  expect(stalls).toMatchObject([
+    { ms: 300, labMs: 300, stopped: false },
+    { ms: 2_000, stopped: true },
+  ])
 })

@@ -91,6 +91,9 @@ export class LoadThread implements LoadGenerator {
       case 'event':
         this.#options.onEvent?.(message.origin, message.event)
         break
+      case 'slow-handler':
+        this.#options.clock.userCode?.onSlow(message.id, message.handler)
+        break
       case 'inspected':
         this.#inspections.shift()?.(message.answers)
         break

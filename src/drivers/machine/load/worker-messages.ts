@@ -6,6 +6,7 @@ import type { EventOrigin, Settings } from '../../../protocol/mode.ts'
 import type { ModeHandle } from '../../../protocol/mode-handle.ts'
 import type { Addresses } from '../../../runtime/process/udp/udp-event-loop.ts'
 import type { SharedClock } from '../../../util/io/run-clock.ts'
+import type { SlowHandler } from '../../../util/io/user-code-timer.ts'
 import type { LoadPlan, LoadReport } from '../../../workload/types.ts'
 
 export interface LoadWorkerData {
@@ -34,6 +35,7 @@ export type FromLoadWorker =
   /** Asks the main thread to register this socket with the network. */
   | { readonly type: 'connect'; readonly id: EndpointId; readonly port: number }
   | { readonly type: 'started' }
+  | { readonly type: 'slow-handler'; readonly id: EndpointId; readonly handler: SlowHandler }
   | { readonly type: 'event'; readonly origin: EventOrigin; readonly event: MachineEvent }
   | { readonly type: 'inspected'; readonly answers: readonly ClientAnswer[] }
   | { readonly type: 'report'; readonly report: LoadReport }

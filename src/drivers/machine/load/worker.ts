@@ -27,6 +27,7 @@ const port = parentPort
 const post = (message: FromLoadWorker): void => port.postMessage(message)
 const clock = RunClock.join(sharedClock)
 if (sharedClock.dilation !== undefined) setInterval(() => clock.beat(HEARTBEAT_MS, null), HEARTBEAT_MS)
+if (clock.userCode !== null) clock.userCode.onSlow = (id, handler) => post({ type: 'slow-handler', id, handler })
 const signatures = new Ed25519Signatures(plan.seed)
 // `start` sets both, before any message is served.
 let mode: MachineMode

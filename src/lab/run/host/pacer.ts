@@ -7,6 +7,7 @@ import type { LeaseGrantor } from '../../../util/io/dilated-clock.ts'
 import type { Heartbeat } from '../../../util/io/lease-file.ts'
 import { cpuMsOf } from '../../../util/io/procfs.ts'
 import { MIN_PACE } from '../../../util/time-lease.ts'
+import { HandlerAllowance } from './handler-allowance.ts'
 
 const RENEW_EVERY_MS = 25
 /** How far time may run past a heartbeat that is due. It is above an idle machine's jitter, and a third of Raft's election timeout. */
@@ -30,6 +31,7 @@ export interface PacerOptions {
 /** Returns a function that stops the pacer. */
 export function startPacer({ clock, awaited, isRealTime, onFloor }: PacerOptions): () => void {
   let wasAtFloor = false
+  const handlers = new HandlerAllowance()
   const renew = (): void => {
     const nowMs = clock.nowNs() / 1e6
     const ownDueMs = nowMs + RENEW_EVERY_MS
@@ -40,7 +42,7 @@ export function startPacer({ clock, awaited, isRealTime, onFloor }: PacerOptions
     const heartbeatOf = clock.readHeartbeats()
     let earliest: { readonly name: string | null; readonly dueMs: number } = { name: null, dueMs: ownDueMs }
     for (const each of awaited()) {
-      const dueMs = dueMsOf(each, heartbeatOf(each.name), nowMs)
+      const dueMs = dueMsOf(each, heartbeatOf(each.name), handlers, nowMs)
       const isGivenUp = nowMs - dueMs > SLACK_MS + MAX_WAIT_MS * MIN_PACE
       if (dueMs < earliest.dueMs && !isGivenUp) earliest = { name: each.name, dueMs }
     }
@@ -57,9 +59,12 @@ export function startPacer({ clock, awaited, isRealTime, onFloor }: PacerOptions
   }
 }
 
-/** Time does not wait for a process's own computing, such as a handler that loops. So the CPU time since its heartbeat delays the next. */
-function dueMsOf({ pid, sinceMs }: AwaitedProcess, heartbeat: Heartbeat | undefined, nowMs: number): number {
+/** Time does not wait for a user's handlers, nor for the computing of a user's node. So these delay the next heartbeat. */
+function dueMsOf(awaited: AwaitedProcess, heartbeat: Heartbeat | undefined, handlers: HandlerAllowance, nowMs: number): number {
+  const { pid, sinceMs } = awaited
   const dueMs = Math.max(heartbeat?.dueMs ?? 0, sinceMs + GRACE_MS)
-  if (dueMs >= nowMs || pid === undefined || heartbeat?.cpuMs == null) return dueMs
-  return dueMs + Math.max(0, (cpuMsOf(pid) ?? 0) - heartbeat.cpuMs)
+  if (heartbeat === undefined) return dueMs
+  const handlerMs = handlers.look(awaited, heartbeat, nowMs)
+  if (dueMs >= nowMs || pid === undefined || heartbeat.cpuMs === null) return dueMs + handlerMs
+  return dueMs + Math.max(handlerMs, (cpuMsOf(pid) ?? 0) - heartbeat.cpuMs)
 }

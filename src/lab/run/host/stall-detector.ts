@@ -50,7 +50,7 @@ export async function withoutStallReport<T>(work: () => Promise<T>): Promise<T> 
   }
 }
 
-type LabClock = Pick<RunClock, 'speed' | 'dilationLagMs' | 'nowNs'>
+type LabClock = Pick<RunClock, 'speed' | 'dilationLagMs' | 'nowNs'> & Partial<Pick<RunClock, 'userCode'>>
 const HOST_CLOCK: LabClock = { speed: 1, dilationLagMs: 0, nowNs: () => performance.now() * 1e6 }
 
 /** Reports each stall of this thread after it ends. `clock` returns the lab's current clock. Returns a function that stops watching. */
@@ -65,6 +65,7 @@ export function watchStalls(onStall: (stall: ThreadStall) => void, clock: () => 
   let expectedMs = performance.now() + TICK_MS
   let cpuMs = usedCpuMs()
   let lagMs = 0
+  let handlerMs = 0
   let immediate: NodeJS.Immediate | undefined
   let previous = { ms: 0, reportedMs: Number.NEGATIVE_INFINITY }
   /** Whether the last tick ended a suspension whose signal has not come. */
@@ -79,13 +80,17 @@ export function watchStalls(onStall: (stall: ThreadStall) => void, clock: () => 
     const labClock = clock() ?? HOST_CLOCK
     const lagBeforeMs = lagMs
     lagMs = labClock.dilationLagMs
+    const handlerBeforeMs = handlerMs
+    handlerMs = labClock.userCode?.ownMs ?? 0
     const previousLacksSignal = lacksSignal
     lacksSignal = false
     if (ms <= STALL_MS) return
-    const wasIdle = ms >= MIN_UNSIGNALLED_PAUSE_MS && cpuMs - cpuBeforeMs < ms * MAX_CPU_SHARE_IN_PAUSE
+    const clientRoleMs = Math.max(0, handlerMs - handlerBeforeMs)
+    const wasIdle = ms - clientRoleMs >= MIN_UNSIGNALLED_PAUSE_MS && cpuMs - cpuBeforeMs < ms * MAX_CPU_SHARE_IN_PAUSE
     if (wasIdle) thread.continuedMs = nowMs
     // The speed is read now, because a clock that ctrl-Z stopped may run again by the time of the report.
-    const labMs = Math.max(0, ms - Math.max(0, lagMs - lagBeforeMs)) * labClock.speed
+    const { speed } = labClock
+    const waitedMs = Math.max(0, lagMs - lagBeforeMs)
     const endNs = labClock.nowNs()
     // Defer the report until it is known whether the process was suspended: Node delivers SIGCONT only after it has run the timers.
     immediate = setImmediate(() => {
@@ -94,7 +99,10 @@ export function watchStalls(onStall: (stall: ThreadStall) => void, clock: () => 
       const hasSignal = thread.signalledMs - (nowMs - ms) >= (isExplained ? previous.ms : 0)
       previous = { ms, reportedMs: performance.now() }
       lacksSignal = wasIdle && !hasSignal
-      onStall({ ms, stopped: wasIdle || hasSignal, labMs, endNs })
+      const stopped = wasIdle || hasSignal
+      // A suspension may have come in the middle of a handler.
+      const stallMs = stopped ? ms : ms - clientRoleMs
+      if (stallMs > STALL_MS) onStall({ ms: stallMs, stopped, labMs: Math.max(0, stallMs - waitedMs) * speed, endNs })
     })
   }, TICK_MS)
   return () => {

@@ -5,6 +5,7 @@
 
 import { isNode } from '../../../protocol/endpoint-ids.ts'
 import type { Control, EndpointId } from '../../../protocol/machine.ts'
+import type { UserCodeTimer } from '../../../util/io/user-code-timer.ts'
 import { DrainPolicy } from '../../node/drain-socket-before-timers.ts'
 import type { Datagram, Turn } from '../../node/host-interface.ts'
 import type { NodeCore } from '../../node/node-core.ts'
@@ -18,6 +19,8 @@ export type Addresses = Readonly<Record<EndpointId, number>>
 export interface UdpEndpointOptions {
   readonly core: NodeCore
   readonly clock: HostClock
+  /** Set if the machine is a user's code. */
+  readonly userCode?: UserCodeTimer | null | undefined
   /** A socket to share with other endpoints of this thread, which the caller closes. By default the endpoint opens its own. */
   readonly socket?: RelaySocket | undefined
   /** Called with each step's output before its datagrams are sent, so that an fsync can run in the background during the sending. */
@@ -152,7 +155,8 @@ export class UdpEndpoint {
       return
     }
     try {
-      const turn = this.#core.turn(nowUs, this.#clock.wallMs())
+      const wallMs = this.#clock.wallMs()
+      const turn = this.#options.userCode?.run(this.#core.id, () => this.#core.turn(nowUs, wallMs)) ?? this.#core.turn(nowUs, wallMs)
       this.#options.onTurn(turn)
       for (const datagram of turn.datagrams) this.#send(datagram)
     } catch (error) {

@@ -1,0 +1,37 @@
+/** Tells how long a thread has run a user's handlers since its last heartbeat. Lab time does not wait for that. */
+import type { AwaitedProcess } from '../../../drivers/driver.ts'
+import type { Heartbeat } from '../../../util/io/lease-file.ts'
+import { type ProcessStat, TICK_MS, threadStat } from '../../../util/io/procfs.ts'
+
+interface Look {
+  /** Identifies the heartbeat. */
+  readonly dueMs: number
+  readonly atMs: number
+  /** Null if the thread was in no handler, or the system does not tell. */
+  readonly stat: ProcessStat | null
+  readonly allowedMs: number
+}
+
+/**
+ * The scheduler adds a wait to a thread's account only when that wait has ended. So this class samples the thread's state instead: a
+ * thread that is runnable gets the CPU time that it has used, one that is stopped gets nothing, and one that blocks gets all the time.
+ */
+export class HandlerAllowance {
+  readonly #looks = new Map<string, Look>()
+
+  /** Call for each process at each renewal of the lease. */
+  look({ name, pid = process.pid }: AwaitedProcess, { dueMs, handlerThread }: Heartbeat, nowMs: number): number {
+    const last = this.#looks.get(name)
+    const stat = handlerThread === null ? null : threadStat(pid, handlerThread)
+    const earlierMs = last?.dueMs === dueMs ? last.allowedMs : 0
+    const allowedMs = earlierMs + (handlerThread === null || last === undefined ? 0 : ownMsSince(last, stat, nowMs))
+    this.#looks.set(name, { dueMs, atMs: nowMs, stat, allowedMs })
+    return allowedMs
+  }
+}
+
+function ownMsSince(last: Look, stat: ProcessStat | null, nowMs: number): number {
+  if (stat?.state === 'T') return 0
+  if (stat?.state !== 'R') return nowMs - last.atMs
+  return (stat.cpuTicks - (last.stat ?? stat).cpuTicks) * TICK_MS
+}

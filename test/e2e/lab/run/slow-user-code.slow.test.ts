@@ -1,0 +1,39 @@
+/** Runs labs whose own code is too slow for their claims. Lab time must not wait for it, and no stall may excuse it. */
+import { cpSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { execa } from 'execa'
+import { expect, test } from 'vitest'
+import { exit } from '../../../../src/util/exit-code-table.ts'
+import { skipIfStalled } from '../../../stalls.ts'
+import { COMMAND, freshFolder, ROOT } from '../../built-cli-runner.ts'
+
+const CLIENT_BLOCKS = readFileSync(join(ROOT, 'test/fixtures/slow-code/client-computes.js'), 'utf8').replace(
+  /pbkdf2Sync\('x'.*\)/,
+  'Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 400)',
+)
+const LOAD = '> load start clients=1 mix=put:100 rate=20/s\n> wait 2s\n> load stop\n> expect acked >= 15'
+
+async function run(args, env = {}) {
+  const cwd = freshFolder()
+  cpSync(join(ROOT, 'test/fixtures/slow-code'), cwd, { recursive: true })
+  writeFileSync(join(cwd, 'client-blocks.js'), CLIENT_BLOCKS)
+  writeFileSync(join(cwd, 'load-client.md'), `---\nmode: ./client-blocks.js\n---\n\`\`\`lab\n${LOAD}\n\`\`\`\n`)
+  writeFileSync(join(cwd, 'patient.md'), '---\nmode: ./waits.js\nstrict: true\n---\n```lab\n> put a 1 timeout=60s\n```\n')
+  const { exitCode, stdout } = await execa(process.execPath, [COMMAND, 'run', ...args, '--json', '-'], { cwd, env, reject: false })
+  return { exitCode, suite: JSON.parse(stdout).suites[0] }
+}
+
+test.for(['timeout.md', 'latency.md', 'throughput.md', 'client.md', 'load-client.md', 'latency.md --real-time', 'client.md --real-time'])(
+  '%s fails',
+  async (args, context) => {
+    const { exitCode, suite } = await run(args.split(' '))
+    skipIfStalled(suite, context)
+    expect(exitCode, JSON.stringify(suite.cases)).toBe(exit.failed)
+  },
+)
+
+test('a slow handler gets a warning only where the system does not report waits for a processor', async () => {
+  const { exitCode, suite } = await run(['patient.md'], { SPLITBRAIN_PROC: '/missing' })
+  expect([exitCode, suite.warnings.map(({ code }) => code)]).toEqual([exit.unknown, ['unmeasured-wait']])
+  if (process.platform === 'linux') expect((await run(['patient.md'])).exitCode).toBe(exit.passed)
+})
