@@ -11,7 +11,7 @@ import { Semaphore } from '../util/io/semaphore.ts'
 import { settleAll } from '../util/settle-all.ts'
 import type { ClusterEvent, ClusterOptions, StartReport } from './cluster-types.ts'
 import { type DataFolder, FileFaultRefused, syncFiles } from './data-files.ts'
-import { cutPower, emptyFolder, flipBit, NothingSynced, type PowerLoss, syncedLogRange } from './disk-faults.ts'
+import { cutPower, emptyFolder, flipBit, NothingSynced, type PowerLoss, syncedLogRange, type UnsyncedLoss } from './disk-faults.ts'
 import { describeFiles, type FileFault, type PlannedFault, planDamage } from './file-faults.ts'
 import { planRestore, takeSnapshot } from './folder-snapshot.ts'
 import type { Member } from './member.ts'
@@ -160,10 +160,10 @@ export class Cluster extends ReadOnlyCluster {
   }
 
   /**
-   * Simulates a simultaneous power failure: kills the nodes and drops unsynced writes. Our own log loses a random (seeded) amount of them,
+   * Simulates a simultaneous power failure: kills the nodes and drops unsynced writes. Our own log loses as much as `loss` says,
    * and a real server all that the kernel shows.
    */
-  async powerCut(ids: readonly EndpointId[], { torn = false }: { readonly torn?: boolean } = {}): Promise<PowerLoss[]> {
+  async powerCut(ids: readonly EndpointId[], loss: UnsyncedLoss = 'random'): Promise<PowerLoss[]> {
     const fault = ++this.#diskFaultCount
     // Pause all nodes first, so that none writes or sends after another has died.
     await this.#forEachMember(ids, async (member) => member.nodeProcess?.pause())
@@ -173,7 +173,7 @@ export class Cluster extends ReadOnlyCluster {
       member.discardLastStatus()
       const { powerCuts } = this.#launcher
       if (powerCuts !== undefined) return { node: member.id, lostBytes: await powerCuts.dropUnsynced(this.#folderOf(member)) }
-      return cutPower(member.id, member.dataDir, torn, this.#faultRandom(fault, member.id))
+      return cutPower(member.id, member.dataDir, loss, this.#faultRandom(fault, member.id))
     })
   }
 

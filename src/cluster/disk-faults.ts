@@ -25,6 +25,9 @@ export interface StreamExtent {
   readonly ends: readonly number[]
 }
 
+/** How much of the unsynced data a power cut drops: a seeded number of batches, those and part of one more, or all. */
+export type UnsyncedLoss = 'random' | 'torn' | 'lose-all'
+
 export interface PowerLoss {
   readonly node: EndpointId
   /** The bytes in the node's two write-ahead log streams before the power failure; absent for a real server. */
@@ -51,13 +54,13 @@ export function survivingLength({ begin, size, mark, ends }: StreamExtent, torn:
   return size - syncedEnd >= 2 ? random.between(syncedEnd + 1, size - 1) : syncedEnd
 }
 
-export function cutPower(node: EndpointId, dataDir: string, torn: boolean, random: Random): PowerLoss {
+export function cutPower(node: EndpointId, dataDir: string, loss: UnsyncedLoss, random: Random): PowerLoss {
   let writtenBytes = 0
   let lostBytes = 0
   for (const stream of STREAMS) {
     const segments = listSegmentFiles(dataDir, stream)
     const extent = extentOf(dataDir, stream, segments)
-    const surviving = survivingLength(extent, torn, random)
+    const surviving = survivingLength(loss === 'lose-all' ? { ...extent, ends: [] } : extent, loss === 'torn', random)
     truncateSegments(segments, surviving)
     writtenBytes += extent.size - extent.begin
     lostBytes += extent.size - surviving

@@ -77,7 +77,7 @@ describe.each([4, 1])('on a real log with %i batches per file', (perFile) => {
     for (const seed of SEEDS.slice(0, 40)) {
       const dir = disk(['a', 'b', 'c', 'd'], 2, perFile)
       const before = sizeOf(dir)
-      const loss = cutPower('n1', dir, torn, seededRandom(seed))
+      const loss = cutPower('n1', dir, torn ? 'torn' : 'random', seededRandom(seed))
       expect(recovered(dir).slice(0, 2)).toEqual(['a', 'b'])
       expect(loss).toEqual({ node: 'n1', writtenBytes: before, lostBytes: before - sizeOf(dir) })
     }
@@ -86,10 +86,18 @@ describe.each([4, 1])('on a real log with %i batches per file', (perFile) => {
   test('some seeds lose unsynced records', () => {
     const lengths = SEEDS.slice(0, 40).map((seed) => {
       const dir = disk(['a', 'b', 'c', 'd'], 2, perFile)
-      cutPower('n1', dir, false, seededRandom(seed))
+      cutPower('n1', dir, 'random', seededRandom(seed))
       return recovered(dir).length
     })
     expect(new Set(lengths)).toEqual(new Set([2, 3, 4]))
+  })
+
+  test('"lose-all" keeps exactly the synced records', () => {
+    for (const seed of SEEDS.slice(0, 10)) {
+      const dir = disk(['a', 'b', 'c', 'd'], 2, perFile)
+      cutPower('n1', dir, 'lose-all', seededRandom(seed))
+      expect(recovered(dir)).toEqual(['a', 'b'])
+    }
   })
 
   test('a randomly flipped bit is detected as corruption', () => {
@@ -113,7 +121,7 @@ describe('on a log file that ends in zeros', () => {
     for (const seed of SEEDS.slice(0, 10)) {
       const { dir, dataBytes } = filledDisk(synced)
       const unfilled = disk(['a', 'b', 'c', 'd\0\0'], synced)
-      expect(cutPower('n1', dir, true, seededRandom(seed))).toEqual(cutPower('n1', unfilled, true, seededRandom(seed)))
+      expect(cutPower('n1', dir, 'torn', seededRandom(seed))).toEqual(cutPower('n1', unfilled, 'torn', seededRandom(seed)))
       expect(sizeOf(dir)).toBe(sizeOf(unfilled))
       expect(sizeOf(dir) < dataBytes).toBe(synced < 4)
     }
@@ -131,5 +139,5 @@ describe('on a log file that ends in zeros', () => {
 test('an empty disk rejects a bit flip and loses nothing in a power cut', () => {
   const dir = scratchDir()
   expect(() => flipBit('n1', dir, seededRandom(1))).toThrow(NothingSynced)
-  expect(cutPower('n1', dir, true, seededRandom(1))).toEqual({ node: 'n1', writtenBytes: 0, lostBytes: 0 })
+  expect(cutPower('n1', dir, 'torn', seededRandom(1))).toEqual({ node: 'n1', writtenBytes: 0, lostBytes: 0 })
 })

@@ -152,7 +152,7 @@ test('a node whose data folder was deleted starts with lostDisk set', async () =
 test('a power cut kills exactly the targeted nodes', async () => {
   const { cluster } = await openToy(3)
   const pids = cluster.pids()
-  const losses = await cluster.powerCut(['n1', 'n3'], { torn: true })
+  const losses = await cluster.powerCut(['n1', 'n3'], 'torn')
   expect(losses.map(({ node }) => node)).toEqual(['n1', 'n3'])
   expect([...pids].map(([id, pid]) => `${id} ${isAlive(pid)}`)).toEqual(['n1 false', 'n2 true', 'n3 false'])
 })

@@ -23,7 +23,7 @@ test('an acknowledged write survives a kill of the leader, a restart of all, and
   expect(await client.invoke(put('b', '2'))).toMatchObject({ outcome: 'ok' })
   await cluster.restart(cluster.ids)
   expect(await client.invoke(get('a'))).toMatchObject({ outcome: 'ok', value: '1' })
-  const losses = await cluster.powerCut(cluster.ids, { torn: true })
+  const losses = await cluster.powerCut(cluster.ids, 'torn')
   expect(losses.some(({ writtenBytes }) => writtenBytes > 0)).toBe(true)
   await cluster.restart(cluster.ids)
   expect(await client.invoke(get('a'))).toMatchObject({ outcome: 'ok', value: '1' })

@@ -1,5 +1,6 @@
 /** Executes `kill`, `restart`, `sleep`, `wake`, `powercut` and `wipe` on node processes. */
 
+import type { UnsyncedLoss } from '../../../cluster/disk-faults.ts'
 import { appIds } from '../../../protocol/application/app-spec.ts'
 import { compareIds } from '../../../protocol/endpoint-ids.ts'
 import { leaderLabelsOf } from '../../../protocol/leader-labels.ts'
@@ -127,7 +128,7 @@ async function apply(scope: CommandScope, command: ProcessCommand, targets: read
       await cluster[command.name](targets)
       return ''
     case 'powercut':
-      return cutPower(scope, targets, command.torn)
+      return cutPower(scope, targets, command.loss)
     case 'wipe':
       await cluster.wipe(targets, { amnesiac: command.amnesiac })
       for (const id of targets) observer?.onWipe?.(id)
@@ -135,9 +136,9 @@ async function apply(scope: CommandScope, command: ProcessCommand, targets: read
   }
 }
 
-async function cutPower(scope: CommandScope, targets: readonly EndpointId[], torn: boolean): Promise<string> {
+async function cutPower(scope: CommandScope, targets: readonly EndpointId[], loss: UnsyncedLoss): Promise<string> {
   const { run, author, line } = scope
-  const losses = await run.cluster.powerCut(targets, { torn })
+  const losses = await run.cluster.powerCut(targets, loss)
   const lost = losses.reduce((sum, { lostBytes }) => sum + lostBytes, 0)
   const written = losses.reduce((sum, { writtenBytes = 0 }) => sum + writtenBytes, 0)
   if (run.mode.driver === undefined) return lost === 0 ? ', nothing was lost' : `, lost ${lost} of ${written} bytes written`

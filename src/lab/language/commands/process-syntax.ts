@@ -5,6 +5,7 @@ import type { ArgSpec } from './command-spec.ts'
 import { withTimeLimitOption } from './time-limit-syntax.ts'
 
 const NODES: ArgSpec = { kind: 'nodes' }
+const POWER_CUT_LOSSES = ['torn', 'lose-all'] as const
 const RESTARTS = 'restarts the nodes after this time'
 
 export const processCommands: readonly CommandDefinition[] = inGroup('processes', [
@@ -52,11 +53,14 @@ export const processCommands: readonly CommandDefinition[] = inGroup('processes'
       name: 'powercut',
       effect: 'fault',
       takesTime: true,
-      usage: ['powercut S [torn]'],
-      help: 'kills nodes and discards data not yet on disk; with "torn", only part of the last write is stored',
-      examples: ['powercut all', 'powercut n1 torn'],
-      args: [NODES, { kind: 'word', choices: ['torn'], optional: true }],
-      parse: (cursor) => ({ name: 'powercut', nodes: cursor.nodes(['torn']), torn: cursor.takeWord('torn') }),
+      usage: ['powercut S [torn|lose-all]'],
+      help: 'kills nodes and discards a random part of their unsynced data, or with "lose-all" all of it; with "torn", only part of the last write is stored',
+      examples: ['powercut all', 'powercut n1 torn', 'powercut all lose-all'],
+      args: [NODES, { kind: 'word', choices: POWER_CUT_LOSSES, optional: true }],
+      parse(cursor) {
+        const nodes = cursor.nodes(POWER_CUT_LOSSES)
+        return { name: 'powercut', nodes, loss: POWER_CUT_LOSSES.find((word) => cursor.takeWord(word)) ?? 'random' }
+      },
     },
     RESTARTS,
   ),
