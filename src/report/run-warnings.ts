@@ -1,4 +1,4 @@
-/** Collects the warnings and notes of a whole run, for the reporters that show them in one list. */
+/** Collects the warnings of a whole run, for the reporters that show them in one list. */
 import type { RunResult } from './result.ts'
 import type { LabNote, LabWarning } from './warning.ts'
 
@@ -26,8 +26,4 @@ export function selectionWarningsOf({ warnings = [], strict }: RunResult): reado
 export function warningsOfRun(run: RunResult): readonly RunWarning[] {
   const ofLabs = run.suites.flatMap(({ warnings = [], strict }) => warnings.map((one) => ({ ...one, strict: strict === true })))
   return distinctWarnings([...selectionWarningsOf(run), ...ofLabs].sort((a, b) => Number(b.strict) - Number(a.strict)))
-}
-
-export function notesOfRun({ suites }: RunResult): readonly LabNote[] {
-  return distinctWarnings(suites.flatMap(({ notes = [] }) => notes))
 }

@@ -101,7 +101,7 @@ export async function runCommand(
   print(
     run.suites.length === 0
       ? ['nothing to run: the part that --shard selects contains no labs']
-      : formatVerdictTable({ ...run, suites: run.suites.map(withShortPath) }),
+      : formatVerdictTable({ ...run, suites: run.suites.map(withShortPath) }, flags.reporter === 'verbose'),
   )
   // Write the reports before the slow HTML pages: a caller that sent a stop signal may not wait for the pages.
   const reportsCode = writeReports(context, run, outputs)

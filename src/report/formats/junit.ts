@@ -9,6 +9,7 @@ import { statusOfCheck, unexplainedIncidents } from '../exit-codes.ts'
 import { characterReference, escapeMarkup } from '../markup-escaping.ts'
 import type { CaseResult, CaseStatus, RunResult, SuiteResult } from '../result.ts'
 import { runName } from '../run-name.ts'
+import { notesOfSuite } from '../run-notes.ts'
 import { tablesOf } from '../run-tables.ts'
 import { selectionWarningsOf } from '../run-warnings.ts'
 import type { LabNote, LabWarning } from '../warning.ts'
@@ -136,7 +137,7 @@ function suiteLines(run: RunResult, suite: SuiteResult, cases: readonly TestCase
     '    </properties>',
     ...cases.flatMap((item) => caseLines(item, classname)),
     `    <system-out>${escapeText(transcript(suite))}</system-out>`,
-    ...warningOutput(suite.warnings ?? [], suite.notes),
+    ...warningOutput(suite.warnings ?? [], notesOfSuite(suite)),
     '  </testsuite>',
   ]
 }

@@ -10,8 +10,9 @@ import { countSuites, exitOfSuite, statusOfCheck, unexplainedIncidents } from '.
 import { describeOutage } from '../outage.ts'
 import type { CaseResult, CaseStatus, CheckResult, RunEvent, RunResult, SuiteResult } from '../result.ts'
 import { runName } from '../run-name.ts'
+import { notesOfRun } from '../run-notes.ts'
 import { tablesOf } from '../run-tables.ts'
-import { notesOfRun, warningsOfRun } from '../run-warnings.ts'
+import { warningsOfRun } from '../run-warnings.ts'
 import { significantStalls } from '../stalls.ts'
 import { adviceLines } from './diagnosis-phrases.ts'
 import {
@@ -196,7 +197,7 @@ function simulatedNote({ suites }: RunResult): string {
 }
 
 /** Formats the tables that end a run. A repeated lab shows how many rounds passed. All warnings follow the tables. */
-export function formatVerdictTable(run: RunResult): readonly string[] {
+export function formatVerdictTable(run: RunResult, isVerbose = false): readonly string[] {
   const lines = tableLines(run)
   const omitted = run.omitted?.passed ?? 0
   const passed = countSuites(run, 'passed') + omitted
@@ -216,7 +217,7 @@ export function formatVerdictTable(run: RunResult): readonly string[] {
     ...chaosCoverageLines(run),
     ...searchFindingLines(run.suites),
     ...failedTimingLines(run),
-    ...notesOfRun(run).map(noteLine),
+    ...notesOfRun(run, isVerbose).map(noteLine),
     ...warnings.map(warningLine),
     ...(warnings.some(({ strict }) => strict) ? [`${STATUS_GLYPHS.unknown} ${NO_VERDICT_WHEN_STRICT}`] : []),
     ...unwritten,
