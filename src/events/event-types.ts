@@ -198,6 +198,8 @@ export type SampleEvent =
       readonly info: number
       readonly p50Ms: number | null
       readonly p99Ms: number | null
+      /** Set if the p99 is much longer from when a load's requests were due. `wantedRate` is that load's, in requests a second. */
+      readonly behind?: { readonly dueP99Ms: number; readonly wantedRate: number }
       /** Number of messages that the nodes sent, by type. */
       readonly sent: Readonly<Record<string, number>>
     }

@@ -61,6 +61,8 @@ export class Session {
   addedWaits = new AddedWaits()
   /** The rules that broke on the current cluster, each with its reason. */
   readonly brokenRules = new Map<string, string>()
+  /** Whether an `expect not` of a check has held on the current cluster. */
+  expectsViolation = false
   /** Set while a student plays the lab as a lesson. */
   isPlayed = false
   /** Set while the `check` block of an exercise or challenge runs. */
@@ -142,10 +144,12 @@ export class Session {
     this.mark = { ns, messages, elections: this.elections, faults: this.faults, used: this.mark.used }
   }
 
-  /** Counts faults and elections, and remembers broken rules. `elected` is the event type with which the mode's nodes announce leadership. */
+  /** Counts faults and elections, and remembers broken rules and doubtful times. `elected` is the event type with which the mode's nodes announce leadership. */
   onEvent(event: LabEvent, elected = DEFAULT_LEADER_LABELS.event): void {
     if (event.type === 'fault') this.faults += 1
     if (event.type === 'broken') this.brokenRules.set(String(event.rule), String(event.why))
+    if (event.code === 'slow-handler' && event.isWaitKnown === false)
+      this.warn({ code: 'unmeasured-wait', message: `${event.text}. This system does not tell how much of it was a wait for a processor` })
     if (event.type !== 'node' || typeOfNodeEvent(event) !== elected) return
     this.elections += 1
     this.lastElectionNs = event.time
@@ -191,6 +195,7 @@ export class Session {
     this.transcript = []
     this.commitTimestamps.clear()
     this.brokenRules.clear()
+    this.expectsViolation = false
     this.blockNs = 0
     this.markNs = 0
     this.lastElectionNs = Number.NEGATIVE_INFINITY

@@ -4,6 +4,7 @@ import { groupBy } from '../util/group-by.ts'
 import { minSamplesFor } from '../util/percentile.ts'
 import { formatReportDuration } from './formats/reporter-phrases.ts'
 import { simulationNotes, titleWithSimulation } from './formats/simulation-phrases.ts'
+import { describeShortfall } from './load-shortfall.ts'
 import type { NamedVerdict, RequestSummary, SuiteResult } from './result.ts'
 import { runName } from './run-name.ts'
 import type { Table, TableLayout } from './table.ts'
@@ -31,6 +32,8 @@ function notesOf(suites: readonly SuiteResult[]): readonly string[] {
     'Availability is the share of time in which clients were served within a second.',
     `p50 and p99 cover the served requests, and need ${minSamplesFor(0.5)} and ${minSamplesFor(0.99)} of them.`,
   ]
+  for (const suite of suites.filter(({ round }) => round === 1))
+    if (suite.shortfall !== undefined) notes.push(`In ${runName(suite)}, ${describeShortfall(suite.shortfall)}.`)
   if (suites.some(({ earlier }) => earlier !== undefined)) notes.push('The verdict and the figures start at the last reset.')
   if (suites.some(({ round }) => round > 1)) notes.push('Verdict and latency are those of the worst round.')
   if (suites.some(({ configurationChanges }) => configurationChanges !== undefined))

@@ -2,11 +2,13 @@
  * The result model that the runner fills, every reporter reads, and `result.json` stores. A suite is one lab in one mode, and a case is one
  * block. Durations are milliseconds, and event times are nanoseconds since the start of the run.
  */
+
 import type { Verdict } from '../checkers/checker.ts'
 import type { LabEvent } from '../events/event-types.ts'
 import type { ResultFacts } from '../protocol/machine.ts'
 import type { HealthState } from '../protocol/mode.ts'
 import type { Exercised } from './exercised.ts'
+import type { LoadShortfall } from './load-shortfall.ts'
 import type { OmittedRounds } from './omitted-rounds.ts'
 import type { LabNote, LabWarning } from './warning.ts'
 
@@ -300,6 +302,8 @@ export interface SuiteResult {
   readonly clientErrors?: readonly ClientError[]
   /** Present with `configuration`, if a cluster ran. */
   readonly requests?: RequestSummary
+  /** Set if the loads since the last `reset` fell far behind their rates. */
+  readonly shortfall?: LoadShortfall
   readonly ribbon: readonly HealthSpan[]
   /** Absent if no write went through an application. */
   readonly outage?: UserOutage

@@ -23,6 +23,8 @@ export type WarningCode =
   | 'unknown-option'
   | 'unwatched-process'
   | 'undecided-seeds'
+  | 'unmeasured-wait'
+  | 'omitted-latency'
 
 export interface LabWarning {
   readonly code: WarningCode

@@ -3,6 +3,7 @@
 import type { HistoryEvent, OperationRequest } from '../history/event-types.ts'
 import type { EndpointId, InspectQuery, OperationResult } from '../protocol/machine.ts'
 import type { RunObserver, Settings } from '../protocol/mode.ts'
+import type { Backlog } from './load/backlog.ts'
 
 /** A client that runs one operation at a time and queues the rest. */
 export type ClientEventListener = RunObserver['onEvent']
@@ -77,6 +78,11 @@ export interface LoadReport {
   readonly conflicts: number
   readonly info: number
   readonly latency: LatencySummary
+  /** Like `events`, it covers the time since the last report. */
+  readonly backlog: Backlog
+  /** The present rate, and when it was set. */
+  readonly rate: number
+  readonly rateSinceNs: number
   /** No later report will hold an event older than this time, so the history may be written out up to here. */
   readonly upToNs: number
 }

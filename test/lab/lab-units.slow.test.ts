@@ -1,4 +1,5 @@
 /** Unit tests for the parts of the lab that need no cluster. */
+
 import { existsSync, mkdirSync, readdirSync, utimesSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test, vi } from 'vitest'
@@ -6,9 +7,11 @@ import type { HistoryEvent } from '../../src/history/event-types.ts'
 import { pairOperations } from '../../src/history/operation-pairing.ts'
 import { type ChaosOptions, ChaosPlanner } from '../../src/lab/commands/chaos/chaos-planner.ts'
 import { checkInThread } from '../../src/lab/expect/checks/checker-thread.ts'
-import { countOperations, latenciesNs, newestKeys, newestOperations } from '../../src/lab/expect/history-queries.ts'
+import { countOperations, newestKeys, newestOperations } from '../../src/lab/expect/history-queries.ts'
+import { waitsSince } from '../../src/lab/expect/latency-statistics.ts'
 import { CHAOS_FAULTS } from '../../src/lab/language/command-ast.ts'
 import { parseLab } from '../../src/lab/language/lab-file/lab-file-parser.ts'
+import { LoadSchedule } from '../../src/lab/run/clients/load-schedule.ts'
 import { makeRunFolder, releaseRunFolder } from '../../src/lab/run/recording/run-folder.ts'
 import { BlockState } from '../../src/lab/suites/block-state.ts'
 import { labContext } from '../../src/lab/suites/lab-loader.ts'
@@ -36,6 +39,8 @@ function history(operations: number, clients = 10): HistoryEvent[] {
   }
   return events
 }
+
+const latenciesNs = (history, sinceNs) => waitsSince(history, new LoadSchedule(), sinceNs, false).map(({ fromNs, toNs }) => toNs - fromNs)
 
 test('outcome counts without pairing match counts of paired operations, for any start time and client', () => {
   const events = history(60, 3).slice(0, -1)

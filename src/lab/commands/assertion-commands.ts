@@ -3,6 +3,7 @@
 import { waitUntilReady } from '../cluster-readiness.ts'
 import { assertsFailedOperations } from '../exercised/asserted-failure.ts'
 import { warnIfMiscounted } from '../exercised/counter-warnings.ts'
+import { warnIfLatencyOmitted } from '../exercised/omitted-latency.ts'
 import { warnIfCountedEarlier, warnIfNoOperation } from '../exercised/stale-evidence.ts'
 import { warnIfOnlyPredicted } from '../exercised/unconfirmed-health.ts'
 import type { AlwaysMonitor } from '../expect/always-monitor.ts'
@@ -48,12 +49,15 @@ async function expectAndWarn(scope: CommandScope, expectation: Expectation): Pro
   const outcome = await executeExpect(scope, expectation)
   if (isWatched || run.clock.nowNs() - startNs >= WAITED_NS) session.isIdleSinceMark = false
   if (outcome.status !== 'ok') return outcome
+  const { not, claim } = expectation
+  if (not && claim.kind === 'statement' && ['verdict', 'live'].includes(claim.statement.kind)) session.expectsViolation = true
   if (assertsFailedOperations(session, expectation)) session.background.expectFailedOperations()
   // After `kill` and `mark`, the wait for the effect is what the counter has seen.
   const sawEffect = outcome.facts?.waitedFor !== undefined && followsLastChange
   warnIfMiscounted(scope, expectation, isFirst && !sawEffect)
   warnIfNoOperation(scope, expectation)
   warnIfCountedEarlier(scope, expectation)
+  warnIfLatencyOmitted(scope, expectation)
   if (holdsIn(expectation, 'degraded') && holdsIn(expectation, 'unhealthy')) scope.run.faultWatch.onFailureClaimed()
   await warnIfOnlyPredicted(scope, expectation)
   return outcome

@@ -6,8 +6,8 @@ import { INVARIANTS_CHECK } from '../../protocol/mode-checks.ts'
 import type { LabWarning } from '../../report/warning.ts'
 import type { CommandScope } from '../commands/command-context.ts'
 import { counterClaimOf, countSince, holdsForCount, OPERATION_COUNTERS, SUCCESS_COUNTERS } from '../expect/counter-claims.ts'
-import { latencyMs } from '../expect/fact-reader.ts'
-import { countOperations, latenciesNs, observedOperations } from '../expect/history-queries.ts'
+import { countOperations, observedOperations } from '../expect/history-queries.ts'
+import { latencyMs, waitsSince } from '../expect/latency-statistics.ts'
 import type { Expectation } from '../language/command-ast.ts'
 import type { Change } from '../run/change-log.ts'
 
@@ -72,9 +72,9 @@ function holdsOnlyThroughEarlier(scope: CommandScope, expectation: Expectation, 
   const { claim } = expectation
   const holdsFor = (value: number | null): boolean => value !== null && holdsForCount(session, expectation, value)
   if (claim.kind === 'comparison' && claim.fact.kind === 'latency') {
-    const { of } = claim.fact
-    const history = run.history.events()
-    const [earlier, later] = [latenciesNs(history, session.mark.ns, change.atNs), latenciesNs(history, change.atNs)]
+    const { of, isFromDue } = claim.fact
+    const waits = waitsSince(run.history.events(), run.load.schedule, session.mark.ns, isFromDue)
+    const [earlier, later] = [waits.filter(({ fromNs }) => fromNs < change.atNs), waits.filter(({ fromNs }) => fromNs >= change.atNs)]
     return holdsFor(latencyMs(earlier, of)) && !holdsFor(latencyMs(later, of))
   }
   const counted = counterClaimOf(session, expectation)

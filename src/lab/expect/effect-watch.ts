@@ -37,7 +37,7 @@ export class EffectWatch {
   /** Returns null if no change can still refute the claim. */
   static of(scope: CommandScope, expectation: Expectation): EffectWatch | null {
     const { last } = scope.run.changes
-    if (last === null || !isRefutable(scope, expectation)) return null
+    if (last === null || !isRefutable(scope, expectation) || followsOnlyLoadStop(scope, expectation)) return null
     const watch = new EffectWatch(scope, expectation, last)
     return watch.#startNs < watch.endNs || watch.isOpen ? watch : null
   }
@@ -159,6 +159,15 @@ export function changeAheadOf(scope: CommandScope, expectation: Expectation, wat
   return scheduled.findLast((change) => isDisturbance(change.kind) || (watch === null && isUnnoticed(scope.run, change))) ?? null
 }
 
+/** The end of a load cannot make a healthy cluster worse. But it must not end the watch of the change before it. */
+function followsOnlyLoadStop({ run }: CommandScope, expectation: Expectation): boolean {
+  const { claim } = expectation
+  const { last, lastOfCluster } = run.changes
+  if (last?.kind !== 'load' || run.load.running) return false
+  if (claim.kind !== 'statement' || claim.statement.kind !== 'health' || !holdsIn(expectation, 'healthy')) return false
+  return lastOfCluster === null || lastOfCluster.atNs + effectTimeMs(run) * 1e6 <= last.atNs
+}
+
 function hasFor(time: Expectation['time']): boolean {
   return time?.kind === 'for' || time?.steadyMs !== undefined
 }
@@ -200,7 +209,7 @@ function isRefutable({ run, session }: CommandScope, expectation: Expectation): 
     case 'application':
       return (hasRequests || fact.name === 'crashes') && isUpperLimit
     case 'count':
-      if (FAILURE_COUNTERS.includes(fact.name)) return hasRequests && isUpperLimit
+      if (FAILURE_COUNTERS.includes(fact.name) || fact.name === 'unsent-ops') return hasRequests && isUpperLimit
       if (fact.name === 'ended-ops') return hasRequests && deniesGrowth
       return fact.name === 'messages' ? deniesGrowth : fact.name === 'elections' && isUpperLimit
     // These are fixed by past events, or follow from the change at once.

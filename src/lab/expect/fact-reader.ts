@@ -2,18 +2,18 @@
 
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { ClusterInspector, HealthState } from '../../protocol/mode.ts'
-import { minSamplesFor, percentile } from '../../util/percentile.ts'
 import { type CommandScope, resolveNodes } from '../commands/command-context.ts'
 import { Refusal } from '../commands/command-outcome.ts'
 import { type FactObservation, findSubject, readSubject } from '../commands/subject-reader.ts'
-import type { CountName, Fact, LatencyName } from '../language/command-ast.ts'
+import type { CountName, Fact } from '../language/command-ast.ts'
 import type { Run } from '../run/run.ts'
 import type { CountBaseline } from '../session.ts'
 import { readAnomalies } from './anomaly-subject.ts'
 import { observeApplication } from './application-facts.ts'
 import { measureClockOffset } from './clock-offset.ts'
 import { lamportTime, lastSentMessage, orderOfEvents } from './happened-before-queries.ts'
-import { countLoadConflicts, countOperations, latenciesNs } from './history-queries.ts'
+import { countLoadConflicts, countOperations } from './history-queries.ts'
+import { countOf, type LatencyFact, latencyMs, minSamplesOf, unsentSince, waitsSince } from './latency-statistics.ts'
 import { linkCounters, type MetricCounters, nodeCounters, sumCounter, USAGE_METRICS } from './metric-counters.ts'
 
 /** With `earlier`, a subject of the mode and `failed` are read from that state of the cluster. */
@@ -77,7 +77,7 @@ async function observe(
       return value === undefined ? { of, value: null, silent: `${fact.client ?? 'a client'} must commit first` } : { of, value }
     }
     case 'latency':
-      return latency(scope, fact.of)
+      return latency(scope, fact)
     case 'ratio':
       return ratio(scope, fact)
   }
@@ -152,6 +152,8 @@ async function count(scope: CommandScope, name: CountName | 'acked' | 'unknown',
       return session.faults - baselineOf(scope).faults
     case 'messages':
       return (await run.passedMessages()) - baselineOf(scope).messages
+    case 'unsent-ops':
+      return countOf(unsentSince(run.load.schedule, baselineOf(scope).ns))
     default:
       return countOperations(run.history.events(), name, baselineOf(scope), client)
   }
@@ -164,28 +166,12 @@ async function metric({ run }: CommandScope, name: string): Promise<number | nul
   return sumCounter(ofNodes, name)
 }
 
-function latency({ run, session }: CommandScope, of: LatencyName): FactObservation {
-  const samples = latenciesNs(run.history.events(), session.mark.ns)
-  const value = latencyMs(samples, of)
-  const silent = `${samples.length} answers are too few to compute this latency; at least ${minSamplesOf(of)} are needed`
-  return { of: `latency(${of})`, value, ...(value === null && { silent }) }
+function latency({ run, session }: CommandScope, { of, isFromDue }: LatencyFact): FactObservation {
+  const waits = waitsSince(run.history.events(), run.load.schedule, session.mark.ns, isFromDue)
+  const value = latencyMs(waits, of)
+  const silent = `${countOf(waits)} answers are too few to compute this latency; at least ${minSamplesOf(of)} are needed`
+  return { of: `${isFromDue ? 'due-' : ''}latency(${of})`, value, ...(value === null && { silent }) }
 }
-
-/** Returns a statistic of the latencies, rounded to µs. Returns null if there are too few: p90, for example, needs 10. */
-export function latencyMs(samplesNs: readonly number[], of: LatencyName): number | null {
-  if (samplesNs.length < minSamplesOf(of)) return null
-  const quantile = LATENCY_QUANTILES[of]
-  const sorted = samplesNs.toSorted((a, b) => a - b)
-  const ns = quantile === null ? sorted.reduce((sum, each) => sum + each, 0) / sorted.length : (percentile(sorted, quantile) ?? 0)
-  return Math.round(ns / 1e3) / 1e3
-}
-
-function minSamplesOf(of: LatencyName): number {
-  const quantile = LATENCY_QUANTILES[of]
-  return quantile === null ? 1 : minSamplesFor(quantile)
-}
-
-const LATENCY_QUANTILES: Readonly<Record<LatencyName, number | null>> = { mean: null, p50: 0.5, p90: 0.9, p99: 0.99, 'p99.9': 0.999 }
 
 function ratio({ session }: CommandScope, { over, under }: Extract<Fact, { kind: 'ratio' }>): FactObservation {
   const of = `ratio($${over}, $${under})`

@@ -1,5 +1,5 @@
 /**
- * Computes operation counts and latencies from the history. `expect` polls these many times a second, so the code avoids pairing every
+ * Computes operation counts from the history. `expect` polls these many times a second, so the code avoids pairing every
  * invocation with its completion. Reads made for checks and writes carried over from an earlier run are not counted.
  */
 import { isServedBy } from '../../checkers/availability.ts'
@@ -8,6 +8,7 @@ import { isEarlierWrite, isSyntheticAt } from '../../history/earlier-run-writes.
 import type { EventColumns } from '../../history/event-columns.ts'
 import type { HistoryEvent } from '../../history/event-types.ts'
 import { isUserClient } from '../../protocol/endpoint-ids.ts'
+import type { Span } from '../../report/stalls.ts'
 import { partitionPoint } from '../../util/binary-search.ts'
 import type { CountBaseline } from '../session.ts'
 
@@ -17,7 +18,7 @@ type Baseline = Pick<CountBaseline, 'ns' | 'endedNs'>
  * Visits the completion of each operation that was invoked at or after `sinceNs`. A null `client` means all clients. Returns the start times
  * of the operations that are still open.
  */
-function scanOperations(
+export function scanOperations(
   history: EventColumns,
   sinceNs: number,
   client: string | null,
@@ -84,13 +85,23 @@ export function oldestOpenNs(history: EventColumns, sinceNs: number): number {
   return Math.min(...scanOperations(history, sinceNs, null))
 }
 
-/** Returns the latencies of the successful operations that were invoked in this span of time. */
-export function latenciesNs(history: EventColumns, sinceNs: number, untilNs = Number.POSITIVE_INFINITY): number[] {
-  const latencies: number[] = []
-  scanOperations(history, sinceNs, null, (at, startNs) => {
-    if (startNs < untilNs && history.typeAt(at) === 'ok') latencies.push(history.timeAt(at) - startNs)
+/** Returns the first success of an operation that was invoked at or after `sinceNs`, or `limitNs` if that is earlier. */
+export function firstSuccessNs(history: EventColumns, sinceNs: number, limitNs: number): number {
+  const begun = new Set<number>()
+  for (let at = firstIndexSince(history, sinceNs); at < history.length && history.timeAt(at) < limitNs; at++) {
+    if (history.typeAt(at) === 'invoke') begun.add(history.processAt(at))
+    else if (history.typeAt(at) === 'ok' && begun.has(history.processAt(at))) return history.timeAt(at)
+  }
+  return limitNs
+}
+
+/** Returns the spans of the operations that were invoked at or after `sinceNs`, and ended without a real answer. */
+export function unservedSpans(history: EventColumns, sinceNs: number, client: string | null): Span[] {
+  const spans: Span[] = []
+  scanOperations(history, sinceNs, client, (at, fromNs) => {
+    if (!isServedAt(history, at)) spans.push({ fromNs, toNs: history.timeAt(at) })
   })
-  return latencies
+  return spans
 }
 
 /** Returns the index of the first event at or after `sinceNs`, by binary search. */

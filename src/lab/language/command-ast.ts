@@ -62,8 +62,8 @@ export type Fact =
   | { readonly kind: 'sent'; readonly from: string }
   /** The timestamp of the latest commit of `client` (null: of any client at the prompt). */
   | { readonly kind: 'timestamp'; readonly client: string | null }
-  /** A latency statistic of the successful operations since the block began or the last `mark`. */
-  | { readonly kind: 'latency'; readonly of: LatencyName }
+  /** A latency statistic of the successful operations since the block began or the last `mark`. `isFromDue` is for `due-latency`. */
+  | { readonly kind: 'latency'; readonly of: LatencyName; readonly isFromDue: boolean }
   | { readonly kind: 'ratio'; readonly over: string; readonly under: string }
 
 export const LATENCIES = ['mean', 'p50', 'p90', 'p99', 'p99.9'] as const
@@ -71,7 +71,7 @@ export type LatencyName = (typeof LATENCIES)[number]
 
 export type ApplicationFactName = 'outage' | 'hung' | 'crashes'
 
-export const COUNTS = ['elections', 'ended-ops', 'failed-ops', 'faults', 'messages', 'unserved-ops'] as const
+export const COUNTS = ['elections', 'ended-ops', 'failed-ops', 'faults', 'messages', 'unsent-ops', 'unserved-ops'] as const
 export type CountName = (typeof COUNTS)[number]
 
 /** A claim that is true or false without a comparison. */
@@ -197,7 +197,7 @@ export type ProcessCommand =
   | { readonly name: 'kill' | 'sleep' | 'wake'; readonly nodes: SetExpr }
   /** With `isDeployment`, the nodes are copies of the application, which may wait or exit at their start. */
   | { readonly name: 'restart'; readonly nodes: SetExpr; readonly isDeployment?: true }
-  | { readonly name: 'powercut'; readonly nodes: SetExpr; readonly torn: boolean }
+  | { readonly name: 'powercut'; readonly nodes: SetExpr; readonly loss: 'random' | 'torn' | 'lose-all' }
   /** With `amnesiac`, the wiped node may vote again at once, which is deliberately unsafe. */
   | { readonly name: 'wipe'; readonly nodes: SetExpr; readonly amnesiac: boolean }
 

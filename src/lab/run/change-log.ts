@@ -40,6 +40,11 @@ export class ChangeLog {
     return [...this.#latest.values()].at(-1) ?? null
   }
 
+  /** The latest change that is not one of a load. */
+  get lastOfCluster(): Change | null {
+    return [...this.#latest.values()].findLast(({ kind }) => kind !== 'load') ?? null
+  }
+
   /**
    * The latest fault or setting, on which earlier operations are no evidence. Of the changes that `every` or `chaos` repeats, only the first
    * counts, since it is chance whether an operation follows the last.

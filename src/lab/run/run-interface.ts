@@ -12,6 +12,7 @@ import type { RunClock } from '../../util/io/run-clock.ts'
 import type { KeyedMutex } from '../../util/io/semaphore.ts'
 import type { Client } from '../../workload/types.ts'
 import type { TimedVerdict } from '../expect/checks/unchecked-operations.ts'
+import type { LoadRunner } from './clients/load-runner.ts'
 import type { EventStream } from './recording/event-stream.ts'
 import type { HistoryLog } from './recording/history-log.ts'
 import type { RunFolder } from './recording/run-folder.ts'
@@ -37,6 +38,7 @@ export interface RunPort {
   readonly driver: Driver
   readonly cluster: Cluster
   readonly health: HealthMonitor
+  readonly load: LoadRunner
   readonly turns: KeyedMutex
   readonly ending: AbortSignal
   readonly damaged: Map<EndpointId, string>

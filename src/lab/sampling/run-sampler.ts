@@ -48,7 +48,7 @@ export class RunSampler {
   readonly #timer: NodeJS.Timeout
   readonly #statusRows = new StatusRowSampler()
   readonly #links = new LinkFaultSampler()
-  readonly #throughput = new ThroughputMeter()
+  readonly #throughput: ThroughputMeter
   readonly #traffic = new TrafficMeter()
   readonly #sent = new SentMessageCounter()
   readonly #ring = new RingSampler()
@@ -74,6 +74,7 @@ export class RunSampler {
   constructor(run: RunPort) {
     this.#run = run
     this.#events = run.events
+    this.#throughput = new ThroughputMeter(run.load)
     this.#throughputMs = run.clock.nowMs()
     this.#trafficMs = this.#throughputMs
     this.#verdicts = new VerdictSampler(run)

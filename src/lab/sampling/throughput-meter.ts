@@ -4,10 +4,13 @@
  */
 import type { SampleEvent } from '../../events/event-types.ts'
 import type { HistoryEvent } from '../../history/event-types.ts'
+import { differsMuch } from '../../report/load-shortfall.ts'
 import { percentile } from '../../util/percentile.ts'
+import type { LoadRunner } from '../run/clients/load-runner.ts'
 
+type LoadPort = Pick<LoadRunner, 'rate' | 'schedule'>
 type ThroughputSample = Extract<SampleEvent, { type: 'tempo' }>
-export type ThroughputCounts = Pick<ThroughputSample, 'ok' | 'fail' | 'info' | 'p50Ms' | 'p99Ms'>
+export type ThroughputCounts = Pick<ThroughputSample, 'ok' | 'fail' | 'info' | 'p50Ms' | 'p99Ms' | 'behind'>
 
 /** Limit on the pending operations tracked. Not normally reached, since each client has at most one. */
 const MAX_PENDING = 10_000
@@ -18,6 +21,12 @@ export class ThroughputMeter {
   readonly #invokedNs = new Map<number, number>()
   #ended = { ok: 0, fail: 0, info: 0 }
   #latenciesNs: number[] = []
+  #dueLatenciesNs: number[] = []
+  readonly #load: LoadPort | undefined
+
+  constructor(load?: LoadPort) {
+    this.#load = load
+  }
 
   /** Whether any operation is pending, or has completed since the last `take`. */
   get busy(): boolean {
@@ -34,7 +43,9 @@ export class ThroughputMeter {
     this.#ended[type]++
     const startNs = this.#invokedNs.get(process)
     this.#invokedNs.delete(process)
-    if (type === 'ok' && startNs !== undefined && this.#latenciesNs.length < MAX_LATENCY_SAMPLES) this.#latenciesNs.push(time - startNs)
+    if (type !== 'ok' || startNs === undefined || this.#latenciesNs.length >= MAX_LATENCY_SAMPLES) return
+    this.#latenciesNs.push(time - startNs)
+    if (this.#load?.rate) this.#dueLatenciesNs.push(time - this.#load.schedule.dueNsOf(startNs))
   }
 
   /** Returns the counts since the last call, and resets them. */
@@ -42,8 +53,14 @@ export class ThroughputMeter {
     const sorted = this.#latenciesNs.sort((a, b) => a - b)
     const ended = { ...this.#ended, p50Ms: percentileMs(sorted, 0.5), p99Ms: percentileMs(sorted, 0.99) }
     this.#ended = { ok: 0, fail: 0, info: 0 }
+    const dueP99Ms = percentileMs(
+      this.#dueLatenciesNs.sort((a, b) => a - b),
+      0.99,
+    )
+    const wantedRate = this.#load?.rate
     this.#latenciesNs = []
-    return ended
+    this.#dueLatenciesNs = []
+    return wantedRate && dueP99Ms !== null && differsMuch(ended.p99Ms, dueP99Ms) ? { ...ended, behind: { dueP99Ms, wantedRate } } : ended
   }
 }
 

@@ -15,6 +15,7 @@ import { exit } from '../../util/exit-code-table.ts'
 import { shellQuote } from '../../util/io/command-hint.ts'
 import { EnvironmentFailure, systemReasonOf } from '../../util/io/environment-errors.ts'
 import { endOpenTransactions } from '../commands/transactions/open-transactions.ts'
+import { shortfallField } from '../exercised/omitted-latency.ts'
 import { type AlwaysResult, alwaysResultToCheck } from '../expect/always-monitor.ts'
 import { sessionChecks } from '../expect/checks/unchecked-operations.ts'
 import type { LabRun } from '../language/lab-file/lab-file-types.ts'
@@ -93,6 +94,7 @@ function writeSessionResult(run: Run, { alwaysResults, warnings, exercised }: Se
     ribbon: healthTimelineOf({ run }, 0),
     stalls: events.flatMap((event) => (event.type === 'stall' ? [stallOf(event, event.time)] : [])),
     ...dilationField(run.dilation?.totals),
+    ...shortfallField(run),
     incidents: [],
     hostLoss: [],
     cut: 'none',

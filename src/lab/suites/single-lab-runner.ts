@@ -8,6 +8,7 @@ import { verifiedClusters, verifyChallenge } from '../challenge/verify-challenge
 import { waitUntilReady } from '../cluster-readiness.ts'
 import type { CommandScope } from '../commands/command-context.ts'
 import { collectEvidence, type Evidence, lastStateOf } from '../diagnosis/evidence.ts'
+import { shortfallField } from '../exercised/omitted-latency.ts'
 import { outOfScopeOf } from '../expect/checks/check-runner.ts'
 import { Lab } from '../lab.ts'
 import type { RecordedAnswer } from '../language/answers/answer-update.ts'
@@ -194,6 +195,7 @@ class SuiteRunner {
       this.#operations = operationCountsOf(lab)
       const { signal, source, labRun } = this.#options
       if (labRun.configuration !== undefined) this.#measureConfiguration(lab)
+      this.#comparison = { ...this.#comparison, ...shortfallField(lab.run) }
       if (this.#shouldContinue) warnOfOpenTransactions(lab)
       // The recovery of the final checks would end a violation that `always … within` is still timing.
       if (this.#isStrict && this.#shouldContinue && !lab.resetting) await lab.always.catchUp({ patient: true })

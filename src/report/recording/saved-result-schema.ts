@@ -5,6 +5,7 @@ import type { Evidence } from '../../checkers/evidence.ts'
 import { asJsonObject, parseJsonObject } from '../../util/io/json-lines.ts'
 import { boolean, fields, isObject, list, nullable, number, oneOf, optional, recordOf, text } from '../../util/schema.ts'
 import type { ChaosCoverage, Exercised, StruckFault } from '../exercised.ts'
+import type { LoadShortfall } from '../load-shortfall.ts'
 import type {
   Allowance,
   CaseResult,
@@ -149,6 +150,9 @@ export const isSavedResult = fields<SavedResult>({
       measuredMs: optional(number),
       unservedMs: optional(number),
     }),
+  ),
+  shortfall: optional(
+    fields<LoadShortfall>({ p99Ms: nullable(number), dueP99Ms: nullable(number), unsent: number, wantedRate: number, reachedRate: number }),
   ),
   outage: optional(
     fields<UserOutage>({

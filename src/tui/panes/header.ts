@@ -37,6 +37,7 @@ const LABEL_GAP = '   '
 const SPARKLINE_CELLS = 10
 /** Widths reserved for four-digit figures, so that changing values do not shift the layout. */
 const RATE_CELLS = '9999 ops/s'.length
+const BEHIND_SAMPLES = 4
 const LATENCY_CELLS = 'p50 9999  p99 9999 ms'.length
 const GAP_CELLS = '  │  '.length
 
@@ -199,8 +200,10 @@ function throughputVariants({ throughput }: Scene, style: Style): readonly Throu
   if (newest === undefined || recent === null) return [{ parts: [], spare: 0 }]
   const last = throughput.slice(-SPARKLINE_CELLS * 2)
   const spark = (values: readonly SparkValue[]): Span => span(`  ${sparkline(values, SPARKLINE_CELLS, style)}`, 'hue0')
-  const rate = rateSpans(recent)
-  const latency = latencySpans(newest)
+  // The figures of a backlog stay for a few samples, since a load catches up in one.
+  const late = throughput.slice(-BEHIND_SAMPLES).findLast(({ behind }) => behind !== undefined)
+  const rate = rateSpans(recent, late?.behind?.wantedRate)
+  const latency = latencySpans(late ?? newest)
   const growing = latency.length === 0 ? GAP_CELLS + LATENCY_CELLS : Math.max(0, LATENCY_CELLS - rowWidth(latency))
   const spare = Math.max(0, RATE_CELLS - rowWidth(rate)) + growing
   const rates = [...rate, spark(last.map(opsPerSecond))]
@@ -213,13 +216,20 @@ function throughputVariants({ throughput }: Scene, style: Style): readonly Throu
   return [...whole, { parts: [rate], spare: 0 }]
 }
 
-function rateSpans({ ended, successPercent }: OperationRates): StyledRow {
-  const rate = [span(String(ended), 'bold'), span(' ops/s', 'dim')]
+function rateSpans({ ended, successPercent }: OperationRates, wantedRate = 0): StyledRow {
+  const rate = [span(String(ended), 'bold'), span(ended < wantedRate ? ` of ${wantedRate} ops/s` : ' ops/s', 'dim')]
   if (successPercent === null) return rate
   return [...rate, span(', ', 'dim'), span(`${successPercent === 0 ? 'none' : `${successPercent} %`} succeed`, 'warn')]
 }
 
-function latencySpans({ p50Ms, p99Ms }: ThroughputPoint): StyledRow {
+function latencySpans({ p50Ms, p99Ms, behind }: ThroughputPoint): StyledRow {
   if (p50Ms === null || p99Ms === null) return []
+  if (behind !== undefined)
+    return [
+      span('p99 ', 'dim'),
+      span(formatLatencyMs(p99Ms)),
+      span(' ms, ', 'dim'),
+      span(`${formatLatencyMs(behind.dueP99Ms)} since due`, 'warn'),
+    ]
   return [span('p50 ', 'dim'), span(formatLatencyMs(p50Ms)), span('  p99 ', 'dim'), span(formatLatencyMs(p99Ms)), span(' ms', 'dim')]
 }

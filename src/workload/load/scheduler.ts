@@ -5,6 +5,7 @@ import type { EndpointId, OperationResult } from '../../protocol/machine.ts'
 import type { RunClock } from '../../util/io/run-clock.ts'
 import { LatencyHistogram } from '../latency-histogram.ts'
 import { type GeneratedOperation, type LoadPlan, type LoadReport, type OperationSource, SPARE_INTERVAL_MS } from '../types.ts'
+import { addUnsent, type Backlog, PUNCTUAL_NS, type UnsentRequests } from './backlog.ts'
 import { OperationGenerator, type OperationGeneratorOptions } from './operation-generator.ts'
 
 /** Receives a load client's operations. Results come back through `LoadScheduler.finish`. */
@@ -41,6 +42,11 @@ export class LoadScheduler {
   readonly #spare: LoadClient[] = []
   readonly #latencies = new LatencyHistogram()
   #events: HistoryEvent[] = []
+  #late: Backlog['late'][number][] = []
+  #unsent: UnsentRequests[] = []
+  /** The time of the last `issueDue`, and of the last one in which a client had nothing to send. No request was due before the latter. */
+  #checkedNs = 0
+  #idleNs = 0
   #counts = { ok: 0, fail: 0, conflicts: 0, info: 0 }
   #nextId = 1
   #nextClient = 0
@@ -93,6 +99,7 @@ export class LoadScheduler {
   setRate(rate: number): void {
     const nowNs = this.#options.clock.nowNs()
     const owed = this.#rate === 0 ? 0 : Math.min(1, this.#dueBy(nowNs) - this.#issued)
+    this.#skipBacklog(nowNs, owed)
     this.#rate = rate
     this.#startNs = nowNs
     this.#issued = -owed
@@ -102,6 +109,7 @@ export class LoadScheduler {
   issueDue(): void {
     if (!this.#running) return
     const nowNs = this.#options.clock.nowNs()
+    this.#checkedNs = nowNs
     for (let free = this.#regular.length; free > 0 && this.#isDue(nowNs); free--) {
       const loadClient = this.#regular[this.#nextClient++ % this.#regular.length]
       if (loadClient !== undefined && loadClient.current === null && loadClient.backoffUntilNs <= nowNs) this.#begin(loadClient)
@@ -129,6 +137,7 @@ export class LoadScheduler {
   }
 
   drain(): void {
+    if (this.#running) this.#skipBacklog(this.#checkedNs, 0)
     this.#running = false
   }
 
@@ -155,8 +164,11 @@ export class LoadScheduler {
     // Events are appended as soon as they are timestamped, so no later report can hold an event older than this time.
     const upToNs = this.#options.clock.nowNs()
     const events = this.#events
+    const backlog = { late: this.#late, unsent: this.#unsent }
     this.#events = []
-    return { events, ...this.#counts, latency: this.#latencies.summary(), upToNs }
+    this.#late = []
+    this.#unsent = []
+    return { events, ...this.#counts, latency: this.#latencies.summary(), backlog, rate: this.#rate, rateSinceNs: this.#startNs, upToNs }
   }
 
   /**
@@ -166,8 +178,25 @@ export class LoadScheduler {
   #isDue(nowNs: number): boolean {
     if (this.#rate === 0) return true
     const due = this.#dueBy(nowNs)
-    this.#issued = Math.max(this.#issued, due - Math.max(1, this.#rate))
+    this.#skipTo(due - Math.max(1, this.#rate))
     return this.#issued + 1 <= due
+  }
+
+  /** Gives up the overdue operations, except the last `kept`. */
+  #skipBacklog(nowNs: number, kept: number): void {
+    const overdue = this.#dueBy(nowNs - PUNCTUAL_NS) - this.#issued
+    if (this.#rate > 0) this.#skipTo(this.#issued + Math.floor(overdue - Math.max(0, kept)))
+  }
+
+  #skipTo(issued: number): void {
+    if (issued <= this.#issued) return
+    const [fromNs, toNs] = [Math.max(this.#idleNs, this.#dueNsOf(this.#issued)), this.#dueNsOf(issued)]
+    if (toNs > fromNs) addUnsent(this.#unsent, { fromNs, toNs, count: ((toNs - fromNs) * this.#rate) / NS_PER_SECOND })
+    this.#issued = issued
+  }
+
+  #dueNsOf(issued: number): number {
+    return this.#startNs + (issued * NS_PER_SECOND) / this.#rate
   }
 
   /** Spare clients send at no more than half the rate at which operations have succeeded, so that a slow server can clear its backlog. */
@@ -182,12 +211,17 @@ export class LoadScheduler {
 
   #begin(loadClient: LoadClient, choice = loadClient.generator.next()): void {
     const { plan, clock } = this.#options
-    if (choice === null) return
+    if (choice === null) {
+      this.#idleNs = this.#checkedNs
+      return
+    }
     const request: OperationRequest = { timeoutMs: plan.timeoutMs, ...choice }
     const id = this.#nextId++
     const startNs = clock.nowNs()
     loadClient.current = { id, choice, request, startNs }
     this.#issued++
+    const dueNs = this.#running && this.#rate > 0 ? Math.max(this.#idleNs, this.#dueNsOf(this.#issued)) : startNs
+    if (startNs - dueNs > PUNCTUAL_NS) this.#late.push({ dueNs, startNs })
     this.#firstBeginNs ??= startNs
     this.#lastBeginNs = startNs
     this.#events.push(invokeEvent(loadClient.id, request, startNs))

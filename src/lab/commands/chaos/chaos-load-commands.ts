@@ -6,9 +6,11 @@ import { isClient, isUserClient } from '../../../protocol/endpoint-ids.ts'
 import type { AutoFaultOptions } from '../../../protocol/mode-chaos.ts'
 import { seededRandom } from '../../../protocol/random.ts'
 import { dilationField } from '../../../report/dilation.ts'
+import { describeShortfall } from '../../../report/load-shortfall.ts'
 import { plural } from '../../../util/plural.ts'
 import { formatOpsRate } from '../../../util/units.ts'
 import { type Drain, type LoadReport, SPARE_INTERVAL_MS } from '../../../workload/types.ts'
+import { shortfallSince } from '../../exercised/omitted-latency.ts'
 import type { ParsedCommand } from '../../language/command-ast.ts'
 import { allowedChaosFaults } from '../../language/commands/refused-faults.ts'
 import type { Run } from '../../run/run.ts'
@@ -140,6 +142,7 @@ export async function executeLoad(scope: CommandScope, command: Extract<ParsedCo
     timeoutMs,
     seed: String(run.options.seed),
   })
+  run.dilation?.onLoadStart()
   watchForSuccess(scope, command.text)
   const { starts } = run.load
   scope.timeLimit?.begun.push({ isRunning: () => run.load.running && run.load.starts === starts, stop: stopCommand('load') })
@@ -151,8 +154,13 @@ async function stopLoad(scope: CommandScope): Promise<CommandOutcome> {
   const { run } = scope
   const isRealTime = run.load.rate === 0
   const outcome = ok(loadSummary(await run.load.stop(drainOf(scope))))
-  const { dilation } = dilationField(run.dilation?.totals)
-  return dilation === undefined || isRealTime ? outcome : { ...outcome, note: `in lab time, which ran at ${dilation.pace} of real time` }
+  const shortfall = shortfallSince(run, run.load.schedule.lastStartNs)
+  const { dilation } = dilationField(run.dilation?.totalsSinceLoadStart)
+  const notes = [
+    ...(shortfall === null ? [] : [describeShortfall(shortfall)]),
+    ...(dilation === undefined || isRealTime ? [] : [`in lab time, which ran at ${dilation.pace} of real time`]),
+  ]
+  return notes.length === 0 ? outcome : { ...outcome, note: notes.join('; ') }
 }
 
 function loadSummary({ ok: done, fail: failed, conflicts, info, latency }: LoadReport): string {

@@ -59,6 +59,7 @@ const COMMON_SUBJECTS: readonly (readonly [string, string])[] = [
   ['unknown(C)', 'operations with an unknown outcome since the block began or the last "mark" command'],
   ['failed-ops', 'operations that failed since the block began or the last "mark" command'],
   ['unserved-ops', 'operations without a real answer since the block began or the last "mark" command; a conflict is an answer'],
+  ['unsent-ops', 'requests that a load gave up sending, because it had fallen a second behind its rate or was stopped'],
   ['ended-ops', 'completed operations, with any outcome, since the block began or the last "mark" command'],
   ['faults', 'fault commands since the block began or the last "mark" command'],
   ['messages', 'messages between nodes since the block began or the last "mark" command'],
@@ -71,6 +72,7 @@ const COMMON_SUBJECTS: readonly (readonly [string, string])[] = [
     'latency(p99)',
     'how long answered operations took since the block began or the last "mark" command, in ms; instead of p99, you can write mean, p50, p90 or p99.9',
   ],
+  ['due-latency(p99)', 'like latency, but counted from when the rate of the load made each request due, so that an outage shows'],
   ['ratio($a,$b)', '$a divided by $b; first save both numbers with the command "let"'],
   ['ribbon', 'the health states since the last "mark" command, in order, as in ribbon = healthy degraded'],
   ['used COMMAND', 'true if the student used COMMAND (for "lab check" blocks)'],
@@ -210,7 +212,8 @@ function parseSubject(source: string, token: ExprToken, expression: ExpressionLe
     case 'sent':
       return { fact: parseSent(expression) }
     case 'latency':
-      return { fact: parseLatency(expression) }
+    case 'due-latency':
+      return { fact: parseLatency(name, expression) }
     case 'ratio':
       return { fact: parseRatio(expression, context) }
     case 'local':
@@ -307,14 +310,14 @@ function bracketName(name: string, expression: ExpressionLexer): string {
   return token.text
 }
 
-function parseLatency(expression: ExpressionLexer): Fact {
-  expression.need('(', 'latency() needs a statistic, for example latency(mean) or latency(p99.9)')
+function parseLatency(subject: 'latency' | 'due-latency', expression: ExpressionLexer): Fact {
+  expression.need('(', `${subject}() needs a statistic, for example ${subject}(mean) or ${subject}(p99.9)`)
   const token = expression.next()
   const of = LATENCIES.find((name) => name === token.text)
   if (of === undefined)
-    reject(`latency takes ${joinWithOr(LATENCIES)}, not "${token.text}"`, token.column, nearestWord(token.text, LATENCIES))
-  expression.need(')', `after latency(${of}`)
-  return { kind: 'latency', of }
+    reject(`${subject} takes ${joinWithOr(LATENCIES)}, not "${token.text}"`, token.column, nearestWord(token.text, LATENCIES))
+  expression.need(')', `after ${subject}(${of}`)
+  return { kind: 'latency', of, isFromDue: subject === 'due-latency' }
 }
 
 function parseRatio(expression: ExpressionLexer, context: LanguageContext): Fact {

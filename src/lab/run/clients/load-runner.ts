@@ -5,6 +5,7 @@ import type { HistoryRecorder, RecorderSource } from '../../../history/recorder.
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { Drain, LoadGenerator, LoadOptions, LoadPlan, LoadReport } from '../../../workload/types.ts'
 import { Refusal } from '../../commands/command-outcome.ts'
+import { LoadSchedule } from './load-schedule.ts'
 import { pairLoadEvents } from './operation-reports.ts'
 
 export type StartLoad = (plan: LoadPlan, options: Pick<LoadOptions, 'epoch' | 'onReport'>) => Promise<LoadGenerator>
@@ -16,6 +17,7 @@ interface ActiveLoad {
 }
 
 export class LoadRunner {
+  readonly schedule = new LoadSchedule()
   readonly #startLoad: StartLoad
   readonly #recorder: HistoryRecorder
   readonly #nextEpoch: () => number
@@ -120,7 +122,9 @@ export class LoadRunner {
     const epoch = this.#nextEpoch()
     const source = this.#recorder.source(`load${epoch}`)
     const onEvent = pairLoadEvents(plan.timeoutMs, this.#onOperation)
+    this.schedule.onLoadStart()
     const onReport = (report: LoadReport): void => {
+      this.schedule.onReport(report)
       source.push(report.events, report.upToNs)
       for (const event of report.events) onEvent(event)
     }

@@ -30,6 +30,7 @@ export class TimeDilation {
   #timer: NodeJS.Timeout | undefined
   #first: Reading | null = null
   #last: Reading | null = null
+  #loadStart: Reading | null = null
   #shownPace = 1
   #reachedFloor = false
 
@@ -45,9 +46,15 @@ export class TimeDilation {
 
   /** Covers the time since `startReporting`. */
   get totals(): DilationTotals {
-    if (this.#first === null) return NO_DILATION
-    const { hostMs, lagMs } = this.#last ?? this.#read()
-    return { hostMs: hostMs - this.#first.hostMs, lagMs: lagMs - this.#first.lagMs, reachedFloor: this.#reachedFloor }
+    return this.#totalsSince(this.#first)
+  }
+
+  get totalsSinceLoadStart(): DilationTotals {
+    return this.#totalsSince(this.#loadStart)
+  }
+
+  onLoadStart(): void {
+    this.#loadStart = this.#read()
   }
 
   /** From now on, lab time waits for the driver's threads and processes. */
@@ -77,6 +84,12 @@ export class TimeDilation {
   close(): void {
     this.stop()
     this.#clock.close()
+  }
+
+  #totalsSince(first: Reading | null): DilationTotals {
+    if (first === null) return NO_DILATION
+    const { hostMs, lagMs } = this.#last ?? this.#read()
+    return { hostMs: hostMs - first.hostMs, lagMs: lagMs - first.lagMs, reachedFloor: this.#reachedFloor }
   }
 
   #read(): Reading {

@@ -93,6 +93,24 @@ describe('results', () => {
     expect(aboveSections).toContain('at most one leader in each term')
   })
 
+  test('print "not-watched" for a lab that passed only if they are verbose', SLOW, async () => {
+    const printed = async (...flags) =>
+      (await runBuilt(['run', join(FOLDER, 'c1-request-ends-the-watch.md'), '--simulated', '--seed', '1', ...flags], '', freshFolder())).out
+    expect(await printed()).not.toContain('[not-watched]')
+    expect(await printed('--reporter', 'verbose')).toContain('[not-watched]')
+  })
+
+  testSteps('have no wait for the health after a load', RAFT, 'load start; wait 1s; load stop; expect healthy', ({ suite }) =>
+    expect([suite.status, suite.cases[0].commands.at(-1).facts?.waitedFor]).toEqual(['passed', undefined]),
+  )
+
+  testSteps(
+    'have that wait if a change came just before',
+    RAFT,
+    'load start; link n1 | n2 delay=1ms; load stop; expect healthy',
+    ({ suite }) => expect(suite.cases[0].commands.at(-1).facts?.waitedFor).toBe('load stop'),
+  )
+
   test('name the waits before a failure, at the line that failed', SLOW, async () => {
     const { suite } = await runFile(join(FOLDER, 'a1-wait-outlasts-partition-passes.md'))
     expect(suite.notes).toContainEqual(

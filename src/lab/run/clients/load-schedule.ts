@@ -1,0 +1,72 @@
+/** Remembers when the requests of a run's loads were due, so that latency can be measured from then, as wrk2 does. */
+import type { UnsentRequests } from '../../../workload/load/backlog.ts'
+import type { LoadReport } from '../../../workload/types.ts'
+
+/** Bounds the memory of a load that is late for hours. The history is full by then. */
+const MAX_ENTRIES = 1_000_000
+
+interface Unsent extends UnsentRequests {
+  /** The load's next success after it gave them up, or else its last report. They would have been answered no earlier. */
+  endNs: number
+}
+
+/** A time in which a load had one rate. 0 means no limit. */
+export interface RatePeriod {
+  readonly rate: number
+  readonly fromNs: number
+  toNs: number
+}
+
+export class LoadSchedule {
+  readonly #dueByStart = new Map<number, number>()
+  readonly #unsent: Unsent[] = []
+  readonly #periods: RatePeriod[] = []
+  /** The entries of `#unsent` that no success has followed yet. */
+  #waiting: Unsent[] = []
+  /** Null until the latest load has reported. */
+  #startNs: number | null = null
+
+  /** When the latest load began. */
+  get lastStartNs(): number {
+    return this.#startNs ?? 0
+  }
+
+  get unsent(): readonly Readonly<Unsent>[] {
+    return this.#unsent
+  }
+
+  get hasFallenBehind(): boolean {
+    return this.#dueByStart.size + this.#unsent.length > 0
+  }
+
+  /** Returns when the request was due that was sent at this time. */
+  dueNsOf(startNs: number): number {
+    return this.#dueByStart.get(startNs) ?? startNs
+  }
+
+  periodsSince(sinceNs: number): RatePeriod[] {
+    return this.#periods.flatMap((period) => (period.toNs > sinceNs ? { ...period, fromNs: Math.max(period.fromNs, sinceNs) } : []))
+  }
+
+  onLoadStart(): void {
+    this.#waiting = []
+    this.#startNs = null
+  }
+
+  onReport({ events, backlog, rate, rateSinceNs, upToNs }: LoadReport): void {
+    const success = events.find(({ type }) => type === 'ok')
+    for (const unsent of this.#waiting) unsent.endNs = success?.time ?? upToNs
+    if (success !== undefined) this.#waiting = []
+
+    const period = this.#periods.at(-1)
+    if (this.#startNs !== null && period?.rate === rate) period.toNs = upToNs
+    else this.#periods.push({ rate, fromNs: rateSinceNs, toNs: upToNs })
+    this.#startNs ??= Math.min(rateSinceNs, events[0]?.time ?? rateSinceNs)
+
+    if (this.#dueByStart.size + this.#unsent.length >= MAX_ENTRIES) return
+    for (const { startNs, dueNs } of backlog.late) this.#dueByStart.set(startNs, dueNs)
+    const unsent = backlog.unsent.map((requests) => ({ ...requests, endNs: upToNs }))
+    this.#unsent.push(...unsent)
+    this.#waiting.push(...unsent)
+  }
+}

@@ -1,0 +1,50 @@
+/** Tests the figures of a load that falls behind its rate, on the simulated computer. */
+import { expect, test } from 'vitest'
+import { simulatedTable } from '../../simulated-table.ts'
+
+const add = simulatedTable('--seed', '1')
+const labOf = (...steps) => add(`---\nmode: raft\nnodes: 3\n---\n\`\`\`lab\n${steps.map((step) => `> ${step}\n`).join('')}\`\`\`\n`)
+const codesOf = ({ warnings = [] }) => warnings.map(({ code }) => code)
+
+const LOAD = ['load start rate=100/s mix=put:100', 'wait 500ms', 'mark']
+const FROZEN = [...LOAD, 'sleep all for=2s', 'wait 4s', 'load stop']
+
+const frozen = labOf(...FROZEN, 'expect latency(p90) < 100ms', 'expect due-latency(p99) > 1800ms', 'expect unsent-ops >= 90')
+test('two frozen seconds show from when the requests were due, and half of those requests are never sent', async () => {
+  const suite = await frozen()
+  expect([suite.status, codesOf(suite)]).toEqual(['passed', ['omitted-latency']])
+  expect(suite.shortfall.wantedRate).toBe(100)
+  expect(suite.shortfall.unsent).toBeLessThan(150)
+  expect(suite.shortfall.reachedRate).toBeCloseTo(100 - suite.shortfall.unsent / 4.5, -1)
+})
+
+const claimed = labOf(...FROZEN, 'expect due-latency(p90) < 100ms')
+test('a limit on that figure fails', async () => {
+  expect((await claimed()).status).toBe('failed')
+})
+
+const toTheEnd = labOf('load start rate=100/s timeout=30s', 'wait 2s', 'sleep all', 'wait 3s', 'load stop', 'expect latency(p50) < 100ms')
+test('an outage counts although no request is answered after it', async () => {
+  expect(codesOf(await toTheEnd())).toContain('omitted-latency')
+})
+
+const afterMark = labOf(
+  ...LOAD,
+  'sleep all for=2s',
+  'wait 4s',
+  'mark',
+  'wait 2s',
+  'load stop',
+  'expect latency(p99) < 100ms',
+  'expect unsent-ops = 0',
+)
+test('an outage before the mark does not count', async () => {
+  const suite = await afterMark()
+  expect([suite.status, codesOf(suite)]).toEqual(['passed', []])
+})
+
+const calm = labOf(...LOAD, 'wait 2s', 'load stop', 'expect due-latency(p99) < 20ms', 'expect unsent-ops = 0')
+test('a load that keeps its rate has no shortfall', async () => {
+  const suite = await calm()
+  expect([suite.status, codesOf(suite), suite.shortfall]).toEqual(['passed', [], undefined])
+})
