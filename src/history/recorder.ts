@@ -158,10 +158,11 @@ export class HistoryRecorder {
     this.#processes.numberByWorker(workers)
   }
 
-  fault({ kind, nodes, sides, text }: Fault, timeNs = this.#options.nowNs()): void {
+  fault({ kind, nodes, sides, text }: Fault, timeNs = this.#options.nowNs()): FaultEvent {
     const fault: FaultEvent = { type: 'fault', time: Math.max(timeNs, this.#watermarkNs), text, kind, nodes }
     this.#faults.push(sides === undefined ? fault : { ...fault, sides })
     this.#buffer(fault)
+    return fault
   }
 
   /** Writes the buffered events up to the time that all threads have reported. Call it a few times per second. */

@@ -1,8 +1,17 @@
 /** Says which stalls of the machine matter, for labs, marking and reporters alike. Only the lab time that passed in a stall counts. */
 import type { Stall } from './result.ts'
 
-/** The shortest stall that can explain a failure. Shorter ones are below every election and operation timeout. */
+/** Less lost time than this is not reported, and explains no missed deadline: looking at a claim again takes about as long. */
 export const SIGNIFICANT_STALL_MS = 250
+/** Stalls that took this share of a wait account for its timeout. The work between them was probably short of CPU time too. */
+export const STARVED_SHARE = 1 / 3
+/** Stalls that took this share of a benchmark spoil its figures. Less is normal on a laptop. */
+export const SIGNIFICANT_SHARE = 0.05
+
+export interface Span {
+  readonly fromNs: number
+  readonly toNs: number
+}
 
 /** In real time, and in the results of earlier versions, a stall took as much lab time as host time. */
 export function labMsOf({ ms, labMs = ms }: Pick<Stall, 'ms' | 'labMs'>): number {
@@ -18,12 +27,21 @@ export function stallLongerThan(stalls: readonly Stall[], timeoutMs: number): St
   return stalls.filter((stall) => labMsOf(stall) >= timeoutMs).toSorted((a, b) => labMsOf(b) - labMsOf(a))[0]
 }
 
+export function spanOf(stall: Stall): Span {
+  return { fromNs: stall.time - labMsOf(stall) * 1e6, toNs: stall.time }
+}
+
 /** Returns how much of a period was taken by stalls. Several processes may report the same stall, which counts once. */
 export function stalledMs(stalls: readonly Stall[], fromNs: number, toNs: number): number {
-  const spans = stalls.map((stall) => ({ startNs: stall.time - labMsOf(stall) * 1e6, endNs: Math.min(stall.time, toNs) }))
+  return coveredMs(stalls.map(spanOf), fromNs, toNs)
+}
+
+export function coveredMs(spans: readonly Span[], fromNs: number, toNs: number): number {
+  const overlapping = spans.filter((span) => span.toNs > fromNs && span.fromNs < toNs)
   let [sumNs, coveredNs] = [0, fromNs]
-  for (const { startNs, endNs } of spans.toSorted((a, b) => a.startNs - b.startNs)) {
-    sumNs += Math.max(0, endNs - Math.max(startNs, coveredNs))
+  for (const span of overlapping.sort((a, b) => a.fromNs - b.fromNs)) {
+    const endNs = Math.min(span.toNs, toNs)
+    sumNs += Math.max(0, endNs - Math.max(span.fromNs, coveredNs))
     coveredNs = Math.max(coveredNs, endNs)
   }
   return sumNs / 1e6

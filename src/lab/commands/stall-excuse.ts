@@ -1,50 +1,35 @@
 /**
- * Decides whether a stall of the machine explains a timeout or a missed deadline, which then has no verdict. Only the lab time that a stall
- * took counts, so this concerns real servers, `--real-time`, and time dilation at its floor.
+ * Decides whether a stall of the machine explains a failure, which then has no verdict. A miss is excused only if the time that was lost can
+ * account for it: the lab gives that time back to the claim, its requests or its count, and judges again.
  *
- * A stall must not excuse a real outage. So the lab looks again once the stall's effects are over, and a failure that persists stands. If
- * the stalls never end, only an outage that the faults explain stands.
+ * A stall must not excuse a real outage, so the cluster must also serve again. If the stalls never end, only an outage that the faults
+ * explain stands.
  */
-import { PROBE_TIMEOUT_MS } from '../../cluster/health/health-probe.ts'
 import { isOutageCode } from '../../cluster/health/operation-evidence.ts'
 import { isLeaderSubject, leaderLabelsOf } from '../../protocol/leader-labels.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import { describeStall } from '../../report/formats/reporter-phrases.ts'
-import type { Stall } from '../../report/result.ts'
-import { SIGNIFICANT_STALL_MS, stalledMs, stallLongerThan } from '../../report/stalls.ts'
+import { SIGNIFICANT_STALL_MS, type Span } from '../../report/stalls.ts'
 import type { Answer } from '../answer-types.ts'
 import { executeExpect, FAULT_SETTLE_MS } from '../expect/claim-wait.ts'
-import { operandValue } from '../expect/counter-claims.ts'
+import { holdsForCount } from '../expect/counter-claims.ts'
 import { effectTimeMs } from '../expect/effect-time.ts'
 import { holdsIn } from '../expect/health-expectation.ts'
+import { durationWithout, explainsElection, holdsWithLostRequests } from '../expect/without-lost-time.ts'
 import type { Claim, Expectation, ParsedCommand } from '../language/command-ast.ts'
 import { labComputer } from '../run/host/lab-computer.ts'
+import { LostTime } from '../run/host/lost-time.ts'
 import { STALL_REPORT_DELAY_MS } from '../run/host/stall-detector.ts'
 import { FIRST_CLIENT } from '../run/run-options.ts'
 import { abortableDelay, type CommandScope, resolveOneNode } from './command-context.ts'
 import { type CommandOutcome, outcomeOfError } from './command-outcome.ts'
 
 const POLL_MS = 50
-/** Stalls that took this share of a wait can explain its timeout. The work between them was probably short of CPU time too. */
-const MIN_STALLED_SHARE = 1 / 3
 const HEALTHY: Expectation = {
   not: false,
   claim: { kind: 'statement', statement: { kind: 'health', state: 'healthy' } },
   time: { kind: 'within', ms: 0 },
   text: 'healthy',
-}
-
-/** What stalls did to a period that has just ended. */
-interface StallEffect {
-  readonly longest: Stall
-  /** The time that they took from the period. */
-  readonly takenMs: number
-  /** That time, and the time that a failover after them may take. */
-  readonly lostMs: number
-  /** Whether they can have made a timeout expire: one of the system's, or one as long as the period. */
-  readonly isDisruptive: boolean
-  /** Whether they took `MIN_STALLED_SHARE` of the period. */
-  readonly isStarved: boolean
 }
 
 /** Turns a failed `expect` or `recover` into `unknown` if a stall explains it. */
@@ -71,37 +56,49 @@ export interface UnexpectedAnswer {
 /** Returns the reason why an unexpected answer to a request is no verdict, or null. */
 export async function excuseOfRequest(scope: CommandScope, unexpected: UnexpectedAnswer): Promise<string | null> {
   const { command, answer, startNs, expectsFailure } = unexpected
-  if (!isOutageCode(answer.code)) return null
-  const effect = await stallEffectSince(scope, startNs)
-  if (effect?.isDisruptive !== true) return null
-  return expectsFailure || (await mayBeIntact(scope, startNs, await targetsOf(scope, command))) ? excuseOf(effect) : null
+  // A simulated computer never stalls, and even a reading of its clock would change its runs.
+  if (!isOutageCode(answer.code) || labComputer().simulation() !== null) return null
+  const request = { fromNs: startNs, toNs: scope.run.clock.nowNs() }
+  const lost = await lostTimeIn(scope, request)
+  if (lost?.explainsTimeout(request) !== true) return null
+  return expectsFailure || (await mayBeIntact(scope, startNs, await targetsOf(scope, command))) ? excuseOf(lost) : null
 }
 
 /** Call when a claim has failed that was watched from `startNs` on. Returns the reason why that is no verdict, or null. */
 export async function excuseOfClaim(scope: CommandScope, expectation: Expectation, startNs: number): Promise<string | null> {
-  const nature = natureOf(scope, expectation.claim)
-  if (nature === 'fact' || isRuledOutByFaults(scope, expectation)) return null
-  const isCumulative = nature === 'duration' || nature === 'count'
-  const fromNs = isCumulative ? Math.min(startNs, (scope.ruleBaseline?.() ?? scope.session.mark).ns) : startNs
-  const effect = await stallEffectSince(scope, fromNs)
-  if (effect === null) return null
-  if (nature === 'duration')
-    return (await holdsWithin(scope, withRaisedBound(scope, expectation, effect.lostMs), 0)) ? excuseOf(effect) : null
-  const hasDeadline = expectation.time?.kind === 'within' || (expectation.time === null && scope.ruleBaseline === undefined)
-  const againNs = scope.run.clock.nowNs()
-  if ((hasDeadline || effect.isDisruptive) && (await holdsWithin(scope, expectation, effect.lostMs))) return excuseOf(effect)
-  if (effect.isStarved && !scope.run.stalls.wasOutagePredictedSince(fromNs) && (await isStarvedSince(scope, againNs)))
-    return excuseOf(effect)
-  // An election and a request that timed out cannot be undone, so the claim need not hold again.
-  const isIrreversible = nature === 'count' || nature === 'leadership'
-  return isIrreversible && effect.isDisruptive && (await mayBeIntact(scope, fromNs, null)) ? excuseOf(effect) : null
+  const { run, session } = scope
+  const { claim, time } = expectation
+  const nature = natureOf(scope, claim)
+  if (nature === 'fact' || isRuledOutByFaults(scope, expectation) || labComputer().simulation() !== null) return null
+  const fromNs = nature === 'state' ? startNs : Math.min(startNs, (scope.ruleBaseline?.() ?? session.mark).ns)
+  const period = { fromNs, toNs: run.clock.nowNs() }
+  const lost = await lostTimeIn(scope, period)
+  if (lost === null) return null
+  if (nature === 'duration' && claim.kind === 'comparison') {
+    const ms = await durationWithout(scope, claim.fact, lost, period)
+    return ms !== null && holdsForCount(session, expectation, ms) ? excuseOf(lost) : null
+  }
+
+  const isStarved = lost.isStarved && lost.stalledMs >= SIGNIFICANT_STALL_MS
+  const hadFailover = lost.failovers.some(({ toNs }) => toNs >= startNs)
+  const hasDeadline = time?.kind === 'within' || (time === null && scope.ruleBaseline === undefined)
+  const extraMs = lost.msIn({ ...period, fromNs: startNs }) + (hadFailover ? effectTimeMs(run) : 0)
+  const mayWait = extraMs >= SIGNIFICANT_STALL_MS && (hasDeadline || hadFailover || isStarved)
+  const againNs = run.clock.nowNs()
+  if (mayWait && (await holdsWithin(scope, expectation, extraMs))) return excuseOf(lost)
+  const mayGoOn = nature !== 'operations' && isStarved && !run.stalls.wasOutagePredictedSince(fromNs)
+  if (mayGoOn && (await isStarvedSince(scope, againNs))) return excuseOf(lost)
+
+  // An election and a request that timed out cannot be undone, so these claims need not hold again.
+  const isAccounted =
+    (nature === 'operations' && holdsWithLostRequests(scope, expectation, lost, period)) ||
+    (nature === 'leadership' && explainsElection(scope, lost, fromNs)) ||
+    (nature === 'count' && (isStarved || lost.failovers.length > 0))
+  return isAccounted && (await mayBeIntact(scope, fromNs, null)) ? excuseOf(lost) : null
 }
 
-/**
- * `fact`: no delay can refute it, or a checker decides it. `duration` and `count` are measured since the block began or the last `mark`.
- * `leadership` and `state` are about the cluster as it is now.
- */
-function natureOf({ run }: CommandScope, claim: Claim): 'fact' | 'duration' | 'count' | 'leadership' | 'state' {
+/** No delay can refute a `fact`, or a checker decides it. A `state` is about the cluster now, and the rest about the time since the mark. */
+function natureOf({ run }: CommandScope, claim: Claim): 'fact' | 'duration' | 'operations' | 'count' | 'leadership' | 'state' {
   if (claim.kind === 'statement') return claim.statement.kind === 'verdict' || claim.statement.kind === 'used' ? 'fact' : 'state'
   const { fact } = claim
   switch (fact.kind) {
@@ -110,9 +107,12 @@ function natureOf({ run }: CommandScope, claim: Claim): 'fact' | 'duration' | 'c
     case 'application':
       return ({ outage: 'duration', hung: 'count', crashes: 'fact' } as const)[fact.name]
     case 'count':
-      return fact.name === 'faults' ? 'fact' : 'count'
+      if (fact.name === 'faults') return 'fact'
+      if (fact.name === 'elections') return 'leadership'
+      return fact.name === 'messages' ? 'count' : 'operations'
     case 'acked':
     case 'unknown':
+      return 'operations'
     case 'failed':
     case 'ribbon':
     case 'metric':
@@ -140,36 +140,16 @@ function isRuledOutByFaults({ run }: CommandScope, expectation: Expectation): bo
   return !uncertain && !holdsIn(expectation, state)
 }
 
-/** Returns null if stalls had no significant effect from `fromNs` until now. */
-async function stallEffectSince({ run, signal }: CommandScope, fromNs: number): Promise<StallEffect | null> {
-  // A simulated computer never stalls, and the wait below would change its runs.
-  if (labComputer().simulation() !== null) return null
-  const toNs = run.clock.nowNs()
+async function lostTimeIn({ run, signal }: CommandScope, period: Span): Promise<LostTime | null> {
   // A stall is reported only after its end, from a `setImmediate`, and that of the relay only on request.
   await abortableDelay(2 * STALL_REPORT_DELAY_MS, signal)
   await new Promise((resolve) => setImmediate(resolve))
   await run.pollHost()
-  const failoverMs = effectTimeMs(run)
-  const timeoutMs = Math.min(PROBE_TIMEOUT_MS, run.mode.health.failureTimeoutMs?.(run.settings) ?? PROBE_TIMEOUT_MS)
-  const stalls = run.stalls.since(fromNs)
-  const beyondTimeout = stallLongerThan(run.stalls.since(fromNs - failoverMs * 1e6), Math.max(timeoutMs, SIGNIFICANT_STALL_MS))
-  const takenMs = stalledMs(stalls, fromNs, toNs)
-  const isStarved = takenMs >= (MIN_STALLED_SHARE * (toNs - fromNs)) / 1e6
-  // Short stalls add up only in real time. Under dilation they are the slack of the lease, which is below every timeout.
-  const addUp = run.dilation === null && isStarved && takenMs >= SIGNIFICANT_STALL_MS
-  const longest = beyondTimeout ?? stallLongerThan(stalls, addUp ? 0 : SIGNIFICANT_STALL_MS)
-  if (longest === undefined || signal.aborted) return null
-  return {
-    longest,
-    takenMs,
-    lostMs: takenMs + (beyondTimeout === undefined ? 0 : failoverMs),
-    isDisruptive: beyondTimeout !== undefined || isStarved,
-    isStarved,
-  }
+  return signal.aborted ? null : LostTime.of(run, period)
 }
 
 async function isStarvedSince(scope: CommandScope, fromNs: number): Promise<boolean> {
-  return (await stallEffectSince(scope, fromNs))?.isStarved === true
+  return (await lostTimeIn(scope, { fromNs, toNs: scope.run.clock.nowNs() }))?.isStarved === true
 }
 
 async function holdsWithin(scope: CommandScope, expectation: Expectation, ms: number): Promise<boolean> {
@@ -177,17 +157,6 @@ async function holdsWithin(scope: CommandScope, expectation: Expectation, ms: nu
   const steadyMs = time?.kind === 'for' && time.ms > 0 ? time.ms : time?.steadyMs
   const again: Expectation = { not, claim, text, time: { kind: 'within', ms, ...(steadyMs !== undefined && { steadyMs }) } }
   return (await executeExpect(scope, again).catch(outcomeOfError)).status === 'ok'
-}
-
-/** Raises the upper limit of a duration. Any other claim is returned as it is. */
-function withRaisedBound({ session }: CommandScope, expectation: Expectation, ms: number): Expectation {
-  const { claim } = expectation
-  if (claim.kind !== 'comparison') return expectation
-  const { op, operand } = claim
-  const bound = operandValue(session, operand)
-  if (bound === null || (op === '=' && Number(bound) !== 0)) return expectation
-  const raised = { kind: 'text', text: String(Number(bound) + Math.ceil(ms)), exact: false } as const
-  return op === '!=' ? expectation : { ...expectation, claim: { ...claim, op: op === '=' ? '<=' : op, operand: raised } }
 }
 
 /**
@@ -220,7 +189,7 @@ async function targetsOf(scope: CommandScope, command: ParsedCommand): Promise<r
   return node === null || reachable?.includes(node) === false ? [] : [node]
 }
 
-function excuseOf({ longest, takenMs }: StallEffect): string {
-  const total = takenMs > 2 * longest.ms ? `, and ${Math.round(takenMs)} ms in all` : ''
+function excuseOf({ longest, stalledMs }: LostTime): string {
+  const total = stalledMs > 2 * longest.ms ? `, and ${Math.round(stalledMs)} ms in all` : ''
   return `no verdict, since ${describeStall(longest)}${total}, which may be the cause`
 }

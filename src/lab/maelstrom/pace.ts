@@ -1,5 +1,5 @@
 /** Measures whether the lab itself kept time during a test's requests, so that its own lag is not held against the nodes. */
-import { SIGNIFICANT_STALL_MS } from '../../report/stalls.ts'
+import { SIGNIFICANT_SHARE, SIGNIFICANT_STALL_MS } from '../../report/stalls.ts'
 import { plural } from '../../util/plural.ts'
 import { watchStalls } from '../run/host/stall-detector.ts'
 import type { SchedulerCounts } from './operation-scheduler.ts'
@@ -14,13 +14,10 @@ export interface Pace extends SchedulerCounts {
   readonly utilisation: number
 }
 
-/** The lab lagged if one stall was significant, or if all of them took this share of the time. Less than that is normal on a laptop. */
-const STALLED_SHARE = 0.05
 /** The rate is missed below this share of the expected operations, less four standard deviations of their random number. */
 const RATE_SHARE = 0.9
-/** A missed rate is the lab's doing if its thread was this busy, or if stalls took this share of the time: the nodes then lack CPU time too. */
+/** A missed rate is the lab's doing if its thread was this busy, or if its stalls add up to a significant one: the nodes then lack CPU time too. */
 const SATURATED = 0.9
-const BUSY_HOST_SHARE = 0.01
 
 export async function measurePace(runRequests: () => Promise<SchedulerCounts>): Promise<Pace> {
   const stalls = { stalls: 0, longestStallMs: 0, stalledMs: 0 }
@@ -51,14 +48,14 @@ export interface PaceFindings {
 export function judgePace(pace: Pace | undefined, { rate, timeLimitS }: Pick<TestOptions, 'rate' | 'timeLimitS'>): PaceFindings {
   if (pace === undefined) return { labFaults: [], slowNodes: null }
   const { operations, allBusyMs, longestStallMs, stalledMs, utilisation } = pace
-  const hasLagged = longestStallMs >= SIGNIFICANT_STALL_MS || stalledMs >= STALLED_SHARE * timeLimitS * 1000
+  const hasLagged = longestStallMs >= SIGNIFICANT_STALL_MS || stalledMs >= SIGNIFICANT_SHARE * timeLimitS * 1000
   const labFaults = hasLagged ? [describeStalls(pace)] : []
   const expected = rate * timeLimitS
   // Gaps that are uniform around their mean give the count a variance of a third of its mean.
   if (operations >= RATE_SHARE * expected - 4 * Math.sqrt(expected / 3)) return { labFaults, slowNodes: null }
   const reached = `${Number((operations / timeLimitS).toPrecision(3))} of ${rate} requests a second`
   const missingMs = (1 - operations / expected) * timeLimitS * 1000
-  if (utilisation >= SATURATED || allBusyMs < missingMs / 2 || stalledMs >= BUSY_HOST_SHARE * timeLimitS * 1000)
+  if (utilisation >= SATURATED || allBusyMs < missingMs / 2 || stalledMs >= SIGNIFICANT_STALL_MS)
     return { labFaults: [...labFaults, `the lab could send only ${reached}`], slowNodes: null }
   return { labFaults, slowNodes: `only ${reached} were sent, because all clients were waiting for replies` }
 }

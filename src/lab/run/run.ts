@@ -172,7 +172,7 @@ export class Run implements RunPort {
     this.dilation = waitsForMachine(options) ? new TimeDilation(this.clock, this.folder.lease, this.events) : null
     this.timeline = new RunTimeline(options.settings)
     this.events.listen((event) => this.timeline.onEvent(event))
-    this.events.listen((event) => this.stalls.onEvent(event))
+    this.events.listen((event) => this.stalls.onEvent(event, leaderLabelsOf(options.mode).event))
     this.sceneTracker = new SceneTracker(this.events, options)
     const onFull = (why: string): void => this.events.emit('note', why)
     const onUnwritable = (error: Error): void => this.#fail(error)
@@ -184,6 +184,7 @@ export class Run implements RunPort {
       answerCodes: options.mode.data?.answerCodes,
     })
     this.#stallReporter = new StallReporter(this.events, this.ending)
+    if (hasRealUserCode(options)) this.clock.timeUserCode().onSlow = (who, handler) => this.#stallReporter.onSlowHandler(who, handler)
     const stopStalls = watchStalls(
       (stall) => this.#onStall(stall),
       () => this.clock,
@@ -347,7 +348,7 @@ export class Run implements RunPort {
   }
 
   recordFault(fault: Fault): void {
-    this.history.recorder.fault(fault)
+    this.stalls.onFault(this.history.recorder.fault(fault), (id) => this.#canLead(id))
     this.faultWatch.update()
     this.#components?.health.onFaultsChanged()
     this.sceneTracker.sampleNow()
@@ -500,6 +501,12 @@ export class Run implements RunPort {
     this.events.emit('failure', `the lab stopped on an error: ${error.message}`, { failed: true })
   }
 
+  #canLead(id: EndpointId): boolean {
+    const views = this.views()
+    const live = views.flatMap((view) => (view.state === 'live' ? [view.id] : []))
+    return live.includes(id) && 2 * (this.plan.reachableFrom(id, live) ?? live).length > views.length
+  }
+
   #onStall(stall: ThreadStall): void {
     this.#stallReporter.onLabStall(stall)
     if (!stall.stopped && stall.ms >= LONG_STALL_MS) this.#components?.cluster.lowerNodePriority()
@@ -517,6 +524,10 @@ export class Run implements RunPort {
 /** The programs of a driver read the host's clock, and a simulated computer never stalls. */
 function waitsForMachine({ mode, realTime }: RunOptions): boolean {
   return realTime !== true && mode.driver === undefined && labComputer().simulation() === null
+}
+
+function hasRealUserCode({ mode }: RunOptions): boolean {
+  return mode.source !== undefined && mode.driver === undefined && labComputer().simulation() === null
 }
 
 /** Constructs the run with `make`. If that throws, discards the data that was copied for a resume. */

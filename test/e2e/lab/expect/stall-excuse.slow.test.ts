@@ -38,6 +38,7 @@ describe.concurrent('no verdict', () => {
       'a missed deadline': ['load start clients=1 rate=20/s', 'mark', ...STALL_SOON, 'expect acked >= 30 within 2500ms'],
       'a count of timeouts': [SLOW_LINK, TIMEOUT, '=*', 'expect unserved-ops = 0'],
       'a rule about timeouts': ['always unserved-ops = 0', SLOW_LINK, TIMEOUT, '=*'],
+      'a count that the lost time accounts for': ['mark', 'load start rate=20/s', ...STALL_NOW, 'load stop', 'expect acked >= 55'],
       'a latency': ['mark', SLOW_LINK, ...STALL_NOW, 'expect latency(mean) < 2s'],
     }),
   )('%s', async ([, steps]) => {
@@ -56,6 +57,16 @@ describe.concurrent('the failure stands', () => {
       'a claim that the faults rule out': ['kill follower', ...STALL_SOON, 'expect healthy within 1s'],
       'a rule that the faults break': ['always healthy', ...STALL_NOW, 'kill follower', 'wait 1s'],
       'timeouts of an outage that is over': ['sleep all', TIMEOUT, '=*', 'recover', 'expect unserved-ops = 0'],
+      'a count that the rate cannot reach': ['load start rate=20/s', ...STALL_NOW, 'load stop', 'expect acked >= 5000'],
+      'a leader that the lab has paused': ['let old = leader', 'sleep leader', ...STALL_NOW, 'expect leader = $old'],
+      'an election that the lab has caused': ['mark', 'kill leader', ...STALL_NOW, 'expect elections = 0'],
+      'a median that one stall cannot move': [
+        SLOW_LINK,
+        'mark',
+        ...STALL_NOW,
+        ...Array(4).fill('put a 1 timeout=30s'),
+        'expect latency(p50) < 50ms',
+      ],
       'a latency beyond the stall': ['mark', 'link c0 | all delay=8s', `get ${STALL_KEY} timeout=60s`, 'expect latency(mean) < 1s'],
     }),
   )('%s', async ([, steps], context) => expectFailure(await exitCodeOf(RAFT, steps), context))
@@ -107,6 +118,12 @@ describe.concurrent('stalls that never end', () => {
     })
     expect(exitCode, out).toBe(expected)
   })
+})
+
+test('under dilation, the little lab time that a stall takes can account for a latency', async () => {
+  const steps = [...READY, 'mark', `get ${STALL_KEY} timeout=30s`, '=*', 'expect latency(mean) < 150ms']
+  const { exitCode, out } = await runStalled({ front: ['mode: raft', 'nodes: 3', 'checks: none'], steps, stallMs: 2_000 })
+  expect(exitCode, out).toBe(exit.unknown)
 })
 
 test('short stalls add up', async () => {
