@@ -2,16 +2,16 @@
 import type { ReadStream, WriteStream } from 'node:tty'
 import blessed, { type Widgets } from 'blessed'
 import type { AttachSnapshot, DashboardScene } from '../lab/attach/attach-protocol.ts'
-import { formatLatencyMs } from '../tui/draw/number-format.ts'
 import { healthTimelineRows } from '../tui/panes/health-timeline.ts'
 import type { Area } from '../tui/screen/types.ts'
 import { type Style, type StyledRow, span } from '../tui/style/styled-text.ts'
 import type { TerminalTheme } from '../tui/style/theme.ts'
 import { suspendProcessGroup } from '../tui/terminal/terminal.ts'
 import { toBlessedText } from './blessed-text.ts'
+import { latencyTitle, throughputTitle } from './charts/activity-titles.ts'
 import { LineChart } from './charts/line-chart.ts'
 import { type GaugeCurves, type GaugeName, ResourceHistory } from './charts/resource-history.ts'
-import { type TimeSeries, throughputSeries } from './charts/time-series.ts'
+import { throughputSeries } from './charts/time-series.ts'
 import { type DashboardLayout, dashboardLayout, MIN_TERMINAL_SIZE } from './layout.ts'
 import { formatRate, LIST_PANES, ruledRows } from './panes/list-panes.ts'
 import { maxScroll, nodeTableRows } from './panes/node-table.ts'
@@ -40,10 +40,6 @@ const SCROLL_KEYS: readonly (readonly [keys: readonly string[], step: number])[]
 ]
 /** A chart at least this wide shows two minutes; a narrower one shows one minute. */
 const LONG_CHART_COLUMNS = 50
-/**
- * A chart's title shows the latest value only if it is at most this old. An idle cluster sends a throughput sample only every two seconds.
- */
-const RECENT_SECONDS = 4
 
 /** Delay before retrying a draw while the terminal's output buffer is not empty. */
 const REDRAW_RETRY_MS = 50
@@ -187,14 +183,14 @@ export class DashboardScreen {
     const seconds = layout.throughput.columns >= LONG_CHART_COLUMNS ? 121 : 61
     const { ok, failed, p50, p99 } = throughputSeries(throughput, nowNs, seconds)
     this.#charts.throughput.draw(
-      [`ops/s: ${formatLatest(ok, formatRate)} ok, ${formatLatest(failed, formatRate)} not ok`],
+      [throughputTitle(throughput)],
       [
         { series: failed, colour: 'red' },
         { series: ok, colour: 'cyan' },
       ],
     )
     this.#charts.latency.draw(
-      [`latency, ms: p50 ${formatLatest(p50, formatLatencyMs)}, p99 ${formatLatest(p99, formatLatencyMs)}`],
+      [latencyTitle(throughput)],
       [
         { series: p50, colour: 'cyan' },
         { series: p99, colour: 'yellow' },
@@ -239,11 +235,6 @@ export class DashboardScreen {
     Object.assign(box, { left: area.left, top: area.top, width: area.columns, height: area.rows })
     box.show()
   }
-}
-
-function formatLatest(series: TimeSeries, format: (value: number) => string): string {
-  const value = series.slice(-RECENT_SECONDS).findLast((sample) => sample !== null)
-  return value === undefined || value === null ? '-' : format(value)
 }
 
 function gaugeTitles(now: GaugeCurves['now']): readonly string[] {

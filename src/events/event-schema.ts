@@ -115,6 +115,7 @@ const SCHEMAS: Readonly<Record<KnownEvent['type'], TypePredicate>> = {
     ms: number,
     ok: number,
     fail: number,
+    conflicts: optional(number),
     info: number,
     p50Ms: nullable(number),
     p99Ms: nullable(number),

@@ -195,6 +195,8 @@ export type SampleEvent =
       readonly ms: number
       readonly ok: number
       readonly fail: number
+      /** How many of `fail` were conflicts of a `cas`, which a working store has too. Absent if none was, and in older recordings. */
+      readonly conflicts?: number | undefined
       readonly info: number
       readonly p50Ms: number | null
       readonly p99Ms: number | null

@@ -1,6 +1,7 @@
 /** Tests the text that the dashboard's panes render from snapshots. */
 import { describe, expect, it } from 'vitest'
 import { toBlessedText } from '../../src/dashboard/blessed-text.ts'
+import { latencyTitle, throughputTitle } from '../../src/dashboard/charts/activity-titles.ts'
 import { fitTitle } from '../../src/dashboard/charts/line-chart.ts'
 import { ResourceHistory } from '../../src/dashboard/charts/resource-history.ts'
 import { roundAxisMax, throughputSeries } from '../../src/dashboard/charts/time-series.ts'
@@ -8,8 +9,9 @@ import { type DashboardLayout, dashboardLayout, type Rect } from '../../src/dash
 import { activeFaultRows, faultLogRows, messageRateRows, ruledRows } from '../../src/dashboard/panes/list-panes.ts'
 import { nodeTableRows } from '../../src/dashboard/panes/node-table.ts'
 import { titleRows } from '../../src/dashboard/panes/title-bar.ts'
+import { headerRows } from '../../src/tui/panes/header.ts'
 import { rowWidth, type Style, type StyledRow, span } from '../../src/tui/style/styled-text.ts'
-import { dashboardScene, node, throughput } from './scene-fixtures.ts'
+import { dashboardScene, scene as labScene, node, throughput } from './scene-fixtures.ts'
 
 const style: Style = { colour: true, ascii: false }
 const ascii: Style = { colour: false, ascii: true }
@@ -253,3 +255,34 @@ function areasOf(layout: DashboardLayout | null): readonly Rect[] {
 function overlap(a: Rect, b: Rect): boolean {
   return a.left < b.left + b.columns && b.left < a.left + a.columns && a.top < b.top + b.rows && b.top < a.top + a.rows
 }
+
+describe("agreement with the lab's screen", () => {
+  const titleOf = (more: Parameters<typeof dashboardScene>[0], columns = 80): readonly string[] =>
+    text(titleRows({ ...view, scene: dashboardScene(more) }, columns, style))
+
+  it('says that time is slowed', () => {
+    expect(titleOf({ pace: 0.3 })[0]).toContain('time slowed to 0.3')
+    expect(titleOf({ slowMotion: { speed: 1 / 4, messages: [] } })[0]).toContain('speed 1/4')
+    expect(titleOf({ slowMotion: { speed: 0, messages: [] } })[0]).toContain('time stopped')
+  })
+
+  it('counts timed faults down, however long their names are', () => {
+    const timers = [{ fault: 'kill n3', endNs: 37e9 }]
+    expect(titleOf({ timers }, 100)[2]).toMatch(/n3 dead, ends in 27 s +lab predicts/)
+    expect(titleOf({ timers, faults: ['n3 dead', 'x'.repeat(90)] })[2]).toMatch(/x…, next ends in 27 s$/)
+    expect(text(activeFaultRows(dashboardScene({ timers }), { columns: 40, rows: 5 }, style))).toContain('△ kill n3 ends in 27 s')
+  })
+
+  it('titles the charts with the figures of the header', () => {
+    const points = [throughput(9.5e9, { ok: 10, p50Ms: 134, p99Ms: 154 }), throughput(10e9, { ok: 100, p50Ms: 5.9, p99Ms: 151 })]
+    const [, header] = text(headerRows({ scene: { ...labScene, throughput: points }, heldSeconds: null }, 140, style))
+    expect(header).toMatch(/ 200 ops\/s .* p50 5\.9 {2}p99 151 ms/)
+    expect([throughputTitle(points), latencyTitle(points)]).toEqual(['ops/s: 200', 'latency, ms: p50 5.9, p99 151'])
+  })
+
+  it('does not count a conflict as a failure', () => {
+    const sample = (conflicts?: number) => dashboardScene({ throughput: [throughput(10e9, { ms: 1_000, fail: 50, conflicts })] }).throughput
+    expect([throughputTitle(sample(50)), throughputTitle(sample())]).toEqual(['ops/s: 100', 'ops/s: 100, 50 % succeed'])
+    expect(throughputSeries(sample(40), 10e9, 1)).toMatchObject({ ok: [90], failed: [10] })
+  })
+})

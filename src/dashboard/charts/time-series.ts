@@ -1,5 +1,6 @@
 /** Turns throughput samples into chart series: one value per second, null where nothing was measured. */
 import type { ThroughputSlice } from '../../lab/attach/attach-protocol.ts'
+import { withConflictsAsOk } from '../../tui/draw/number-format.ts'
 
 export type TimeSeries = readonly (number | null)[]
 
@@ -22,7 +23,7 @@ export function throughputSeries(throughput: readonly ThroughputSlice[], nowNs: 
   // Align buckets to whole seconds, so that curves scroll without changing shape. Omit the current second, whose partial count would look
   // like a drop.
   const first = Math.floor(nowNs / SECOND_NS) - seconds
-  for (const point of throughput) addToBuckets(buckets, point, first)
+  for (const point of throughput) addToBuckets(buckets, withConflictsAsOk(point), first)
   const rate = (count: (bucket: Bucket) => number): TimeSeries =>
     buckets.map((bucket) => (bucket.ms === 0 ? null : (count(bucket) * 1_000) / bucket.ms))
   return {

@@ -3,6 +3,7 @@ import { ruleTitle } from '../../events/rule-titles.ts'
 import type { DashboardScene, FaultLogLine } from '../../lab/attach/attach-protocol.ts'
 import { horizontalBar } from '../../tui/draw/sparkline.ts'
 import { formatElapsed } from '../../tui/draw/time-format.ts'
+import { timerRow } from '../../tui/panes/shared-status-text.ts'
 import type { Area } from '../../tui/screen/types.ts'
 import { glyphFor, healthTones } from '../../tui/style/glyphs.ts'
 import { fitRow, type Style, type StyledRow, span, type Tone } from '../../tui/style/styled-text.ts'
@@ -68,11 +69,11 @@ function formatLogLine(
 }
 
 export function activeFaultRows(
-  scene: Pick<DashboardScene, 'faults' | 'moreFaults' | 'broken' | 'rules' | 'unjudged'>,
+  scene: Pick<DashboardScene, 'faults' | 'moreFaults' | 'timers' | 'nowNs' | 'broken' | 'rules' | 'unjudged'>,
   area: Area,
   style: Style,
 ): readonly StyledRow[] {
-  const { faults, moreFaults, broken, rules, unjudged } = scene
+  const { faults, moreFaults, timers = [], nowNs, broken, rules, unjudged } = scene
   const holding = rules - unjudged
   const rows: StyledRow[] = [
     ...broken.map(
@@ -80,6 +81,7 @@ export function activeFaultRows(
     ),
     ...faults.map((text): StyledRow => [span(`${glyphFor('fault', style)} ${printable(text)}`, 'warn')]),
     ...(moreFaults > 0 ? [[span(`  ${moreFaults} more`, 'dim')]] : []),
+    ...timers.map((timer) => timerRow(timer, nowNs, area.columns, style)),
   ]
   if (faults.length === 0) rows.push([span('nothing', 'dim')])
   if (broken.length === 0 && holding > 0) {

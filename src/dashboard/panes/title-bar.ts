@@ -1,4 +1,5 @@
 /** The dashboard's three title rows (lab, health and verdict, active faults) and its row of key help. */
+import { formatTimeLeft } from '../../events/fault-timers.ts'
 import { ruleTitle } from '../../events/rule-titles.ts'
 import type { AttachHello, DashboardScene } from '../../lab/attach/attach-protocol.ts'
 import { isNode } from '../../protocol/endpoint-ids.ts'
@@ -6,10 +7,10 @@ import { DEFAULT_LEADER_LABELS } from '../../protocol/leader-labels.ts'
 import type { HealthState } from '../../protocol/mode.ts'
 import { formatElapsed } from '../../tui/draw/time-format.ts'
 import { healthBadge } from '../../tui/panes/health-badge.ts'
-import { leaderAndTerm } from '../../tui/panes/shared-status-text.ts'
+import { labTimeSpans, leaderAndTerm } from '../../tui/panes/shared-status-text.ts'
 import { verdictBadges } from '../../tui/panes/verdict-badge.ts'
 import { glyphFor } from '../../tui/style/glyphs.ts'
-import { justifyRow, rowWidth, type Style, type StyledRow, span } from '../../tui/style/styled-text.ts'
+import { fitRow, justifyRow, rowWidth, type Style, type StyledRow, span } from '../../tui/style/styled-text.ts'
 import { formatFaultTolerance } from '../../util/fault-tolerance-label.ts'
 import { plural } from '../../util/plural.ts'
 import { printable } from '../../util/text-width.ts'
@@ -30,16 +31,36 @@ export function titleRows(view: TitleView, columns: number, style: Style): reado
   const { hello, scene } = view
   const lab = hello === null ? '' : `lab ${hello.pid}${scene === null ? '' : ` ${dot(style)} ${formatElapsed(scene.nowNs)}`}`
   const name: StyledRow = [span('splitbrain top', 'bold'), span(scene === null ? '' : `  ${describeCluster(scene, hello, style)}`)]
-  const end = [...(view.paused ? [span(' paused ', 'reverse'), span(' ')] : []), span(lab, 'dim')]
+  const paused = view.paused ? [span(' paused ', 'reverse'), span(' ')] : []
+  const end = [...paused, ...labTimeSpans(scene?.speed, scene?.pace, style), span(lab, 'dim')]
   const verdicts = scene?.verdict === undefined ? [] : verdictBadges(scene.verdict, null, style)
   const [health, leader] = [healthSpans(view, style), scene === null ? [] : [span(leaderText(scene, style), 'bold')]]
   const ends = verdicts.map((verdict) => [...verdict, span('   '), ...leader])
   const healthEnd = [...ends, ...verdicts].find((row) => rowWidth([...health, ...row]) < columns) ?? verdicts.at(-1) ?? leader
-  return [
-    justifyRow(name, end, columns),
-    justifyRow(health, healthEnd, columns),
-    scene === null ? [] : justifyRow(faultSpans(scene, style), [span(predictionText(scene, style), 'dim')], columns),
-  ]
+  return [justifyRow(name, end, columns), justifyRow(health, healthEnd, columns), scene === null ? [] : faultRow(scene, columns, style)]
+}
+
+/** The countdown stays whole. If the faults do not fit before it, the prediction is dropped, and then their names are shortened. */
+function faultRow(scene: DashboardScene, columns: number, style: Style): StyledRow {
+  const faults = faultSpans(scene, style)
+  const countdown = countdownSpans(scene)
+  const prediction = [span(predictionText(scene, style), 'dim')]
+  if (countdown.length === 0 || rowWidth([...faults, ...countdown, ...prediction]) < columns)
+    return justifyRow([...faults, ...countdown], prediction, columns)
+  return fitRow([...fitRow(faults, Math.max(1, columns - rowWidth(countdown))), ...countdown], columns)
+}
+
+function countdownSpans(scene: DashboardScene): StyledRow {
+  const { faults, moreFaults, timers = [], nowNs } = scene
+  const [next] = timers
+  if (next === undefined || brokenRuleOf(scene) !== undefined) return []
+  const isOnlyFault = faults.length + moreFaults === 1 && timers.length === 1
+  return [span(`, ${isOnlyFault ? 'ends' : 'next ends'} in ${formatTimeLeft(next, nowNs)}`, 'warn')]
+}
+
+/** Returns the broken rule that takes the place of the faults in the title. */
+function brokenRuleOf({ broken, verdict }: DashboardScene): DashboardScene['broken'][number] | undefined {
+  return verdict?.state === 'broken' && !verdict.isPromised ? undefined : broken[0]
 }
 
 function describeCluster({ mode, nodes, tolerates, seed, bug, block }: DashboardScene, hello: AttachHello | null, style: Style): string {
@@ -78,8 +99,9 @@ function leaderText({ leader, term, leaderLabels = DEFAULT_LEADER_LABELS, facts 
   return (facts ?? []).map(({ name, value }) => `${printable(name)} ${printable(value)}`).join(` ${dot(style)} `)
 }
 
-function faultSpans({ faults, moreFaults, faultCount, broken, verdict }: DashboardScene, style: Style): StyledRow {
-  const rule = verdict?.state === 'broken' && !verdict.isPromised ? undefined : broken[0]
+function faultSpans(scene: DashboardScene, style: Style): StyledRow {
+  const { faults, moreFaults, faultCount } = scene
+  const rule = brokenRuleOf(scene)
   if (rule !== undefined)
     return [span(`${glyphFor('unhealthy', style)} "${printable(ruleTitle(rule.name))}" is broken: ${printable(rule.why)}`, 'bad')]
   if (faults.length === 0) return [span(faultCount === 0 ? 'no faults so far' : 'no active faults', 'dim')]

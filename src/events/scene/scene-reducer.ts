@@ -37,8 +37,8 @@ function applyEvent(scene: Scene, event: KnownEvent): Partial<Scene> {
       return { leader, term, facts, tolerates, predicted, faults, timers: event.timers, remedy: event.remedy, observed, answering }
     }
     case 'tempo': {
-      const { time: atNs, ms, ok, fail, info, p50Ms, p99Ms, sent, behind } = event
-      const point = { atNs, ms, ok, fail, info, p50Ms, p99Ms, sent, ...(behind && { behind }) }
+      const { time: atNs, ms, ok, fail, conflicts, info, p50Ms, p99Ms, sent, behind } = event
+      const point = { atNs, ms, ok, fail, conflicts, info, p50Ms, p99Ms, sent, behind }
       return { throughput: appendBounded(scene.throughput, point, MAX_KEPT.throughput) }
     }
     case 'links':

@@ -47,6 +47,10 @@ export interface DashboardScene
   readonly nodes: readonly Omit<SampledStatusRow, 'strip'>[]
   readonly faults: readonly string[]
   readonly moreFaults: number
+  readonly timers?: Scene['timers']
+  /** The speed that `speed` has set. Absent at speed 1. */
+  readonly speed?: number | undefined
+  readonly pace?: Scene['pace']
   /** The health timeline, without the startup phase. */
   readonly healthTimeline: readonly OpenHealthInterval[]
   readonly marks: readonly SceneFaultMark[]

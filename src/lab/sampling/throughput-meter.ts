@@ -10,7 +10,7 @@ import type { LoadRunner } from '../run/clients/load-runner.ts'
 
 type LoadPort = Pick<LoadRunner, 'rate' | 'schedule'>
 type ThroughputSample = Extract<SampleEvent, { type: 'tempo' }>
-export type ThroughputCounts = Pick<ThroughputSample, 'ok' | 'fail' | 'info' | 'p50Ms' | 'p99Ms' | 'behind'>
+export type ThroughputCounts = Pick<ThroughputSample, 'ok' | 'fail' | 'conflicts' | 'info' | 'p50Ms' | 'p99Ms' | 'behind'>
 
 /** Limit on the pending operations tracked. Not normally reached, since each client has at most one. */
 const MAX_PENDING = 10_000
@@ -20,6 +20,7 @@ const MAX_LATENCY_SAMPLES = 100_000
 export class ThroughputMeter {
   readonly #invokedNs = new Map<number, number>()
   #ended = { ok: 0, fail: 0, info: 0 }
+  #conflicts = 0
   #latenciesNs: number[] = []
   #dueLatenciesNs: number[] = []
   readonly #load: LoadPort | undefined
@@ -35,12 +36,13 @@ export class ThroughputMeter {
   }
 
   /** Counts one history event. The events of each client process must arrive in order: the invocation, then its completion. */
-  record({ type, process, time }: Pick<HistoryEvent, 'type' | 'process' | 'time'>): void {
+  record({ type, process, time, error }: Pick<HistoryEvent, 'type' | 'process' | 'time' | 'error'>): void {
     if (type === 'invoke') {
       if (this.#invokedNs.size < MAX_PENDING) this.#invokedNs.set(process, time)
       return
     }
     this.#ended[type]++
+    if (type === 'fail' && error === 'conflict') this.#conflicts++
     const startNs = this.#invokedNs.get(process)
     this.#invokedNs.delete(process)
     if (type !== 'ok' || startNs === undefined || this.#latenciesNs.length >= MAX_LATENCY_SAMPLES) return
@@ -51,13 +53,15 @@ export class ThroughputMeter {
   /** Returns the counts since the last call, and resets them. */
   take(): ThroughputCounts {
     const sorted = this.#latenciesNs.sort((a, b) => a - b)
-    const ended = { ...this.#ended, p50Ms: percentileMs(sorted, 0.5), p99Ms: percentileMs(sorted, 0.99) }
+    const conflicts = this.#conflicts === 0 ? {} : { conflicts: this.#conflicts }
+    const ended = { ...this.#ended, ...conflicts, p50Ms: percentileMs(sorted, 0.5), p99Ms: percentileMs(sorted, 0.99) }
     this.#ended = { ok: 0, fail: 0, info: 0 }
     const dueP99Ms = percentileMs(
       this.#dueLatenciesNs.sort((a, b) => a - b),
       0.99,
     )
     const wantedRate = this.#load?.rate
+    this.#conflicts = 0
     this.#latenciesNs = []
     this.#dueLatenciesNs = []
     return wantedRate && dueP99Ms !== null && differsMuch(ended.p99Ms, dueP99Ms) ? { ...ended, behind: { dueP99Ms, wantedRate } } : ended

@@ -6,7 +6,6 @@ import { LIVE_CHECK, summariseVerdicts } from '../../events/history-verdicts.ts'
 import type { Scene, ThroughputPoint } from '../../events/scene/scene.ts'
 import type { StatusFact } from '../../protocol/display-types.ts'
 import { isNode } from '../../protocol/endpoint-ids.ts'
-import { formatSpeed } from '../../util/lab-time.ts'
 import { plural } from '../../util/plural.ts'
 import { ellipsize, printable, textWidth, wrapWords } from '../../util/text-width.ts'
 import { formatLatencyMs, type OperationRates, opsPerSecond, recentRates } from '../draw/number-format.ts'
@@ -15,6 +14,7 @@ import { glyphFor, HEALTH_WORST_FIRST } from '../style/glyphs.ts'
 import { fitRow, justifyRow, rowWidth, type Span, type Style, type StyledRow, span } from '../style/styled-text.ts'
 import { INVARIANTS_VIEW } from '../views/invariants-view.ts'
 import { healthBadge } from './health-badge.ts'
+import { labTimeSpans } from './shared-status-text.ts'
 import { verdictBadges } from './verdict-badge.ts'
 
 export interface HeaderInput {
@@ -121,15 +121,9 @@ function clusterLabel(scene: Scene, heldSeconds: number | null, style: Style): S
   return [...modeLabel(scene, style), span(`${dot}${plural(servers, 'node')}`, 'dim')]
 }
 
-function speedLabel(speed: number): string {
-  return speed === 0 ? 'time stopped' : `speed ${formatSpeed(speed)}`
-}
-
 function modeLabel({ mode, bug, slowMotion, pace, timing }: Scene, style: Style): StyledRow {
-  const speed = slowMotion === undefined ? [] : [span(` ${speedLabel(slowMotion.speed)} `, 'reverse'), span(' ')]
   return [
-    ...speed,
-    ...(pace === undefined ? [] : [span(`time slowed to ${pace}`, 'warn'), span(` ${glyphFor('dot', style)} `, 'dim')]),
+    ...labTimeSpans(slowMotion?.speed, pace, style),
     ...(bug === 'none' ? [] : [span(`bug=${printable(bug)}`, 'bad'), span(` ${glyphFor('dot', style)} `, 'dim')]),
     ...(timing === undefined ? [] : [span('simulated ', 'accent')]),
     span(mode, 'bold'),

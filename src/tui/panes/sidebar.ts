@@ -1,15 +1,15 @@
 /** The sidebar of a wide screen: network topology, throughput and latency charts, active faults and invariants. */
 
-import { type FaultTimer, formatTimeLeft } from '../../events/fault-timers.ts'
 import { ruleRowsOf, type VerdictScene } from '../../events/history-verdicts.ts'
 import { ruleTitle } from '../../events/rule-titles.ts'
 import type { Scene } from '../../events/scene/scene.ts'
-import { ellipsize, printable } from '../../util/text-width.ts'
+import { printable } from '../../util/text-width.ts'
 import { formatLatencyMs, opsPerSecond } from '../draw/number-format.ts'
 import { peakValue, type SparkValue, sparkRows } from '../draw/sparkline.ts'
 import type { Area } from '../screen/types.ts'
 import { glyphFor, invariantGlyph } from '../style/glyphs.ts'
 import { fitRow, justifyRow, type Style, type StyledRow, span, type Tone } from '../style/styled-text.ts'
+import { timerRow } from './shared-status-text.ts'
 import type { TopologyScene } from './topology/partition-side-labels.ts'
 import { topologyHint, topologyRows } from './topology/topology-diagram.ts'
 
@@ -80,13 +80,6 @@ function faultRows({ faults, timers = [], nowNs }: SidebarScene, columns: number
     ...faults.map((text) => fitRow([span(`${glyphFor('fault', style)} ${printable(text)}`, 'warn')], columns)),
     ...timers.map((timer) => timerRow(timer, nowNs, columns, style)),
   ]
-}
-
-/** Shortens the fault's name and not its time. */
-function timerRow(timer: FaultTimer, nowNs: number, columns: number, style: Style): StyledRow {
-  const end = ` ends in ${formatTimeLeft(timer, nowNs)}`
-  const name = ellipsize(`${glyphFor('undone', style)} ${printable(timer.fault)}`, Math.max(1, columns - end.length))
-  return fitRow([span(`${name}${end}`)], columns)
 }
 
 function invariantRows(scene: SidebarScene, columns: number, style: Style): readonly StyledRow[] {

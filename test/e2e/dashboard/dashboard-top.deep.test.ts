@@ -74,7 +74,7 @@ describe('splitbrain top on a terminal', () => {
     await session.sees(/append +\d/)
     session.resize(160, 50)
     await session.sees(/memory, MB: highest \d+ \(n\d\)/)
-    await session.sees(/ops\/s: [\d.]+ ok/)
+    await session.sees(/ops\/s: [1-9]/)
     session.resize(120, 40)
     await session.sees(/┌─+ memory, MB: \d+ \(n\d\), mean [\d.]+ ─+┐/)
     lab.type('reset nodes=5')

@@ -144,6 +144,13 @@ test('throughput counts operations completed since the last sample, and tracks t
   expect(meter.busy).toBe(false)
 })
 
+test('conflicts are counted among the failures, once', () => {
+  const meter = new ThroughputMeter()
+  for (const error of ['conflict', 'no-leader']) meter.record({ ...done('fail', 1, 0), error })
+  expect(meter.take()).toMatchObject({ fail: 2, conflicts: 1 })
+  expect(meter.take()).not.toHaveProperty('conflicts')
+})
+
 test('throughput is still measured when the history is full', () => {
   let nowNs = 0
   const recorder = new HistoryRecorder({ nowNs: () => nowNs, limit: 2 })
