@@ -1,7 +1,7 @@
 /** The health timeline: a band of recent cluster health, with fault and repair marks below it. */
 import type { OpenHealthInterval, Scene, SceneFaultMark } from '../../events/scene/scene.ts'
 import type { HealthState } from '../../protocol/mode.ts'
-import { printable, textWidth } from '../../util/text-width.ts'
+import { ellipsize, printable, textWidth } from '../../util/text-width.ts'
 import { BLANK_CELL, joinCells, type ScreenCell } from '../draw/cell-rows.ts'
 import { formatRoughDuration } from '../draw/time-format.ts'
 import { glyphFor, HEALTH_WORST_FIRST, healthTones } from '../style/glyphs.ts'
@@ -11,6 +11,8 @@ import { fitRow, type Span, type Style, type StyledRow, span } from '../style/st
 const SPANS_NS = [30e9, 60e9, 120e9] as const
 /** A timeline cell shows only health states that lasted at least this fraction of its time span, unless none lasted that long. */
 const MIN_CELL_FRACTION = 0.25
+/** The label of the newest fault may cover older marks to get this many cells. */
+const MIN_NEWEST_LABEL_CELLS = 'partition…'.length
 const LEFT_MARGIN = 8
 const RIGHT_MARGIN = 4
 
@@ -85,19 +87,55 @@ function worstStateIn(healthTimeline: readonly OpenHealthInterval[], fromNs: num
   )
 }
 
+interface PlacedMark {
+  readonly mark: SceneFaultMark
+  readonly cell: number
+}
+
+/** Labels the newest fault first, since it explains the present. The other marks share the cells on either side of it. */
 function markSpans(marks: readonly SceneFaultMark[], first: number, cells: number, step: number, style: Style): readonly Span[] {
   const placed = marks.map((mark) => ({ mark, cell: Math.floor(mark.atNs / step) - first })).filter(({ cell }) => cell >= 0 && cell < cells)
+  const newest = placed.findLast(({ mark }) => mark.kind === 'fault')
+  if (newest === undefined) return spansBetween(placed, 0, cells, style)
+  const { from, text } = labelNewest(newest, placed, cells, style)
+  const to = from + textWidth(text)
+  return [...spansBetween(placed, 0, from, style), span(text, 'warn'), ...spansBetween(placed, to, cells, style)]
+}
+
+/** Shortens the label if it fits on neither side. It never covers a later mark, such as the fault's repair. */
+function labelNewest(
+  { mark, cell }: PlacedMark,
+  placed: readonly PlacedMark[],
+  cells: number,
+  style: Style,
+): { readonly from: number; readonly text: string } {
+  const glyph = glyphFor(mark.kind, style)
+  const label = printable(mark.text)
+  const previous = placed.findLast((other) => other.cell < cell)?.cell ?? -1
+  const next = placed.find((other) => other.cell > cell)?.cell ?? cells
+  // One cell stays blank between a label and the neighbouring mark.
+  const after = next - cell - 2
+  const before = Math.min(cell, Math.max(cell - previous - 2, MIN_NEWEST_LABEL_CELLS))
+  if (after >= Math.min(textWidth(label), before)) return { from: cell, text: glyph + ellipsize(label, after) }
+  const shown = ellipsize(label, before)
+  const gap = textWidth(shown) < cell ? ' ' : ''
+  return { from: cell - textWidth(gap + shown), text: gap + shown + glyph }
+}
+
+/** Draws the marks that lie in the cells from `start` up to `end`, and fills exactly those cells. */
+function spansBetween(all: readonly PlacedMark[], start: number, end: number, style: Style): readonly Span[] {
+  const placed = all.filter(({ cell }) => cell < end)
   const spans: Span[] = []
-  let at = 0
+  let at = start
   for (const [index, { mark, cell }] of placed.entries()) {
     if (cell < at) continue
-    const next = placed.slice(index + 1).find((other) => other.cell > cell)?.cell ?? cells
+    const next = placed.slice(index + 1).find((other) => other.cell > cell)?.cell ?? end
     const text = labelMark(glyphFor(mark.kind, style), printable(mark.text), cell - at, next - cell)
     const from = text.endsWith(glyphFor(mark.kind, style)) ? cell + 1 - textWidth(text) : cell
     spans.push(span(' '.repeat(from - at)), span(text, mark.kind === 'fault' ? 'warn' : 'good'))
     at = from + textWidth(text)
   }
-  return spans
+  return [...spans, span(' '.repeat(end - at))]
 }
 
 /** Puts a fault mark's label after its glyph, or else before it. If neither fits, omits the label instead of truncating it. */

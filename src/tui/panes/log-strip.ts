@@ -2,10 +2,11 @@
 import { isRecentOverwrite } from '../../events/scene/overwritten-log-entries.ts'
 import type { NodeScene } from '../../events/scene/scene.ts'
 import type { LogStrip, RingLayout } from '../../protocol/display-types.ts'
+import { plural } from '../../util/plural.ts'
 import { BLANK_CELL, joinCells, type ScreenCell } from '../draw/cell-rows.ts'
 import { levelGlyph } from '../draw/sparkline.ts'
 import { glyphFor, hue, hueBadge, nodeHue } from '../style/glyphs.ts'
-import type { Style, StyledRow } from '../style/styled-text.ts'
+import { type Style, type StyledRow, span } from '../style/styled-text.ts'
 
 export interface StripWindow {
   readonly first: number
@@ -58,7 +59,15 @@ export function logStripRow(node: NodeScene, window: StripWindow | undefined, no
         : cellOf(strip, entries.get(index), index, style),
     )
   }
-  return joinCells(cells)
+  const isBeforeWindow = cells.length > 0 && cells.every((cell) => cell === BLANK_CELL)
+  return isBeforeWindow ? lagRow(strip, window) : joinCells(cells)
+}
+
+/** Says how many entries a log lacks, in place of a picture that would be empty. */
+function lagRow({ last }: LogStrip, { first, cells }: StripWindow): StyledRow {
+  const missing = first + cells - 1 - last
+  const long = `${plural(missing, 'entry', 'entries')} behind`
+  return [span(long.length <= cells ? long : `${missing} behind`, 'warn')]
 }
 
 function wasJustOverwritten({ overwritten }: NodeScene, index: number, nowNs: number): boolean {

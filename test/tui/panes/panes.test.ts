@@ -351,6 +351,12 @@ describe('the log strip', () => {
     const late: NodeScene = { ...liveNode('n2'), strip: { from: 4, runs: [[2, 2]], last: 5, commit: 4 } }
     expect(text(logStripRow(late, stripWindow([node, late], 20), 0, style))).toBe('···2□')
   })
+
+  it('a log that ends before the picture begins says how many entries it lacks', () => {
+    const upTo = (last: number): NodeScene => ({ ...liveNode('n1'), strip: { from: 1, runs: [[1, last]], last, commit: last } })
+    const row = (last: number, cells: number): string => text(logStripRow(upTo(last), stripWindow([upTo(664)], cells), 0, style))
+    expect([row(297, 13), row(297, 30), row(651, 13), row(652, 13)]).toEqual(['367 behind', '367 entries behind', '13 behind', '1'])
+  })
 })
 
 describe('the health timeline', () => {
@@ -363,6 +369,20 @@ describe('the health timeline', () => {
   it('a marker at the right edge has its label on the left', () => {
     const scene = { ...busy, marks: [{ atNs: 19.9e9, kind: 'fault' as const, text: 'partition halves' }] }
     expect(texts(healthTimelineRows(scene, 72, style))[1]).toMatch(/partition halves▲$/)
+  })
+
+  it.each([
+    ['is shortened to the free cells', [79, 110], /△ partition n1 n2…▲$/],
+    ['covers older marks if it must', [108, 117], /^ +partition…▲$/],
+    ['leaves its repair visible', [108, 117, 119], /^ +partition…▲△$/],
+  ])("the newest fault's label %s", (_, seconds, expected) => {
+    const kinds = ['undone', 'fault', 'undone'] as const
+    const marks = seconds.map((at, i) => ({
+      atNs: at * 1e9,
+      kind: kinds[i] ?? 'fault',
+      text: 'partition n1 n2 | n3 n4 n5 n6 n7 n8 n9 n10 n11',
+    }))
+    expect(texts(healthTimelineRows({ ...busy, nowNs: 120e9, marks }, 80, style))[1]).toMatch(expected)
   })
 
   it('spans the last two minutes of a long run', () => {
