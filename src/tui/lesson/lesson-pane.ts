@@ -16,12 +16,12 @@ import { fitRow, type Style, type StyledRow, span } from '../style/styled-text.t
 import type { Key } from '../terminal/key-parser.ts'
 import { type ChallengeRows, challengeKeys, challengeRows, challengeSummary, goalRows } from './challenge-rows.ts'
 import { type LessonRows, lessonRows } from './lesson-rows.ts'
+import { breakPage } from './page-break.ts'
 import { beginsWithTask, formatChoiceKeys, lessonPanelRows, lessonSummaryLines } from './status-panel.ts'
 
 /** The part of `LessonPlayer` that the lesson pane uses. Tests supply a fake. */
 export type PlayerPort = Pick<LessonPlayer, 'state' | 'subscribe' | 'advance' | 'handleInput' | 'interceptLine'>
 
-const PAGE_OVERLAP_ROWS = 1
 /** Fraction of the viewport that keeps showing the result of the previous block when the next part appears. */
 const PREVIOUS_BLOCK_FRACTION = 1 / 3
 /** Rows shown above the running command if its block is taller than the viewport. */
@@ -47,6 +47,8 @@ export class LessonGuide implements Guide {
   #lastViewport: { readonly area: Area; readonly style: Style } | null = null
   #top = 0
   #height = 1
+  /** How many rows of the lesson are shown whole. The next page begins after them. */
+  #wholeRows = 1
   #rowCount = 0
   #columns = 0
   /** A summary of the lesson state at the last automatic scroll, used to detect that the lesson has moved on. */
@@ -88,12 +90,15 @@ export class LessonGuide implements Guide {
     else this.#autoScroll(rows.length, lesson)
     this.#rowCount = rows.length
     const shown = rows.slice(this.#top, this.#top + this.#height)
-    const below = rows.length - this.#top - this.#height
-    if (below <= 0 || shown.length < 2) return shown
+    this.#wholeRows = shown.length
+    if (this.#atEnd || shown.length < 2) return shown
+    const page = breakPage(shown.slice(0, -1), area.columns)
+    this.#wholeRows = page.rows.length - (page.isCut ? 1 : 0)
+    const below = rows.length - this.#top - page.rows.length
     // Offer Enter as the scroll key only when no step is running. During a step, the pane follows the running command by itself.
     const keyHint = this.#player.state.phase.kind === 'running' ? '' : ': Enter'
-    const more = fitRow([span(`${glyphFor('more', style)} ${below + 1} more rows${keyHint}`, 'accent')], area.columns)
-    return [...shown.slice(0, -1), more]
+    const more = fitRow([span(`${glyphFor('more', style)} ${below} more rows${keyHint}`, 'accent')], area.columns)
+    return [...page.rows, more]
   }
 
   /** The command to suggest at the prompt: a task's revealed solution, or the command to play the next lesson. Null if none. */
@@ -191,7 +196,7 @@ export class LessonGuide implements Guide {
     switch (name) {
       case 'enter':
         if (this.#atEnd && this.challenge === undefined) this.#player.advance()
-        else this.#scrollBy(this.#height - 1 - PAGE_OVERLAP_ROWS)
+        else this.#scrollBy(Math.max(1, this.#wholeRows))
         return true
       case 'ctrl-o':
         this.#checksExpanded = !this.#checksExpanded
@@ -232,10 +237,10 @@ export class LessonGuide implements Guide {
     return true
   }
 
-  /** The open question is the last part of the lesson's rows. The pane's last row is taken by the count of further rows. */
+  /** The open question is the last part of the lesson's rows. */
   #showsChoice(digit: string): boolean {
     const row = this.#rendered?.lesson.rows.findLastIndex(([label]) => label?.text.trim() === digit) ?? -1
-    return row >= 0 && row < this.#top + this.#height - 1
+    return row >= 0 && row < this.#top + this.#wholeRows
   }
 
   #render({ columns, rows: height }: Area, style: Style): RenderedLesson {

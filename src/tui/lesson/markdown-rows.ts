@@ -6,6 +6,9 @@ import { splitLines } from '../../util/markdown/front-matter.ts'
 import { cutToWidth, printable, textWidth } from '../../util/text-width.ts'
 import { fitRow, rowWidth, type Span, type Style, type StyledRow, span, type Tone } from '../style/styled-text.ts'
 
+/** An empty span at the end of a wrapped row. Unlike a property of the row, it survives when the row is indented. */
+const WRAP_MARK: Span = span('')
+
 type FlatBlock =
   | { readonly kind: 'paragraph'; readonly text: string }
   | { readonly kind: 'item'; readonly indent: number; readonly sign: string; readonly text: string }
@@ -162,7 +165,12 @@ export function wrapSpans(spans: readonly Span[], columns: number): readonly Sty
     blank = null
     for (const fragment of word) used = appendSplitting(rows, fragment, used, width)
   }
-  return rows
+  return rows.map((row, at) => (at < rows.length - 1 ? [...row, WRAP_MARK] : row))
+}
+
+/** Whether the row's text goes on in the next row. */
+export function isWrapped(row: StyledRow): boolean {
+  return row.at(-1) === WRAP_MARK
 }
 
 function appendSplitting(rows: Span[][], { text, tone }: Span, from: number, width: number): number {
