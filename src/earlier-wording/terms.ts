@@ -36,6 +36,17 @@ export function withHealthTermsOf020(line: string): string {
     .replace(/\bwrites should fail:/, 'writes fail:')
 }
 
+/** Version 0.7.0 called the test reads the probe. */
+export function withHealthReasonsOf070(line: string): string {
+  return line
+    .replace(
+      /\b((?:[a-z]+\d+ )+(?:and \d+ more )?)(?:does|do) not answer test reads\b/,
+      (_, ids) => `the probe fails through ${ids.trim()}`,
+    )
+    .replace(/\btest reads wait for\b/, 'the probe waits for')
+    .replace(/\bno answer to test reads\b/, 'no answer to the probe')
+}
+
 const DYNAMO_SUSPICIONS = ['fallback nodes for', 'no fallback node for', 'strict quorum without']
 
 /** Version 0.5.0 did not put the known failure before the reason of the health, and Dynamo's reason named the kind of its quorum. */

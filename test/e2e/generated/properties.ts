@@ -94,7 +94,8 @@ function badge(run: LabRun): string[] {
   // The manual calls this case unhealthy from the faults alone, although a lone node may still serve its share of the keys.
   const isProbeOutOfReach = status.actual.includes('which answers the probe') && 2 * (gets + puts) < lines.gets.length + lines.puts.length
   // A protocol's probe asks for one key, and served clients cannot raise the health.
-  const isProbeSilent = !isAskedByNode(plan.mode) && status.actual.includes('no answer to the probe in') && gets < lines.gets.length
+  const isProbeSilent =
+    !isAskedByNode(plan.mode) && /no answer to (?:the probe|test reads) in/.test(status.actual) && gets < lines.gets.length
   const wasOutage = namesFailedWrites(status) && followsOutage(run)
   const agrees: Record<string, boolean> = {
     healthy: servesAll,
