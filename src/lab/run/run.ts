@@ -63,6 +63,7 @@ import { SceneTracker } from './recording/view-model-tracker.ts'
 import { isExcludedByDiskLoss, openRunComponents, type RunComponents, type RunContext } from './run-components.ts'
 import type { ActiveChaos, RunPort } from './run-interface.ts'
 import { FIRST_CLIENT, type RunOptions } from './run-options.ts'
+import { SplitWrites } from './split-writes.ts'
 import { type TimedFault, UndoStack } from './undo-stack.ts'
 
 /** If the lab stalls for this long, it is competing for CPU and not merely busy, so the priority of the node processes is lowered. */
@@ -107,6 +108,7 @@ export class Run implements RunPort {
   readonly applicationLinks = new ApplicationLinks(this)
   readonly applicationState = new ApplicationState()
   readonly faultWatch = new FaultWatch(this)
+  readonly splitWrites = new SplitWrites(this.plan)
   readonly undoStack = new UndoStack(this.plan)
   /** In the order of their injection. */
   readonly timedFaults = new Set<TimedFault>()
