@@ -1,7 +1,7 @@
 /** Guidance for new users: the welcome banner, the suggested next command, and the tip below the prompt. */
 
 import { summariseVerdicts } from '../../events/history-verdicts.ts'
-import { networkSidesOf } from '../../events/partition-sides.ts'
+import { isHeld, networkSidesOf } from '../../events/partition-sides.ts'
 import type { Scene } from '../../events/scene/scene.ts'
 import { type Offers, offersAll } from '../../lab/language/offers.ts'
 import { isNode } from '../../protocol/endpoint-ids.ts'
@@ -70,7 +70,7 @@ export function nextTourStep(scene: Scene, { tried, checked, lesson }: TourProgr
   if (touring && next !== undefined && !isPartitioned(scene)) return next
   if (tried.size > 0 && observed.state !== 'unhealthy') {
     if (faults.length === 0 && !tried.has(PARTITION) && canPartition(scene)) return PARTITION
-    if (tried.has(PARTITION) && !tried.has(HEAL) && isPartitioned(scene)) return HEAL
+    if (tried.has(PARTITION) && !tried.has(HEAL) && repairsOf(scene).includes(HEAL)) return HEAL
   }
   return observed.state === 'unhealthy' && faults.length > 0 ? 'recover' : null
 }
@@ -113,6 +113,22 @@ function isPassOutdated(scene: Scene): boolean {
   )
 }
 
+/** Returns the commands that would end one of the faults now in force. Advice must name no other repair. */
+function repairsOf({ nodes, impairedLinks }: Scene): readonly string[] {
+  return [
+    ...(nodes.some(({ state }) => state === 'dead') ? ['restart'] : []),
+    ...(nodes.some(({ state }) => state === 'asleep') ? ['wake'] : []),
+    ...(impairedLinks.some(({ cut }) => cut) ? [HEAL] : []),
+    ...(impairedLinks.some(isHeld) ? ['release'] : []),
+  ]
+}
+
+function outageTip(scene: Scene): string {
+  const repairs = repairsOf(scene).map((command) => `"${command}"`)
+  if (repairs.length === 0) return '"recover" undoes everything'
+  return `undo a fault with ${repairs.join(' or ')} · all: "recover"`
+}
+
 /** Returns a tip on what to do next that fits in 80 columns, or an empty string. */
 export function tipText(scene: Scene, { checked, verdict }: TourProgress, offers: Offers = offersAll): string {
   const { observed, predicted, faults, faultCount, banner } = scene
@@ -127,15 +143,16 @@ export function tipText(scene: Scene, { checked, verdict }: TourProgress, offers
     return tip === '' || !offers('save') ? tip : `${tip} · "save FILE" keeps this as a lab`
   }
   if (conflictingWriteSteps(scene).length > 0) return 'both sides accept writes: write on each with its own client, then heal'
-  if (observed.state === 'unhealthy') return 'undo one fault with "restart", "wake" or "heal", or all with "recover"'
+  if (observed.state === 'unhealthy') return outageTip(scene)
   // Use the predicted health, because the observed health lags: it still counts responses from before the fault.
   if (predicted?.state === 'unhealthy')
     return `${banner?.partsApart === true ? 'requests may fail or miss data' : 'too few nodes are available'} · "recover" undoes everything`
   if ((predicted?.spare ?? 0) < 0) return '"recover" undoes everything'
+  const reconnect = repairsOf(scene).includes(HEAL) ? HEAL : 'recover'
   // In slow motion there are no boxes, and in a mode that merges replicas they list copies instead of answers.
   if (isPartitioned(scene) && (scene.slowMotion !== undefined || scene.copies?.readsFrom === 'several'))
-    return 'the network is partitioned · "heal" reconnects it'
-  if (isPartitioned(scene)) return 'each box shows what a client gets on that side · "heal" reconnects them'
+    return `the network is partitioned · "${reconnect}" reconnects it`
+  if (isPartitioned(scene)) return `each box shows what a client gets on that side · "${reconnect}" reconnects them`
   // Say how many more nodes may fail, but not that the next failure stops the store. With per-key replicas it affects only some keys, and
   // others may be unavailable already.
   const tolerance = `it ${formatFaultTolerance(predicted?.spare ?? 0, 'broken')}`

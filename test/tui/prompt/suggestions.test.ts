@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest'
+import type { ImpairedLink } from '../../../src/events/event-types.ts'
 import type { NodeScene, Scene } from '../../../src/events/scene/scene.ts'
 import { initialEditorState } from '../../../src/tui/prompt/line-editor.ts'
 import { bannerLines, ghostText, nextTourStep, tipText, tourSteps } from '../../../src/tui/prompt/suggestions.ts'
@@ -164,5 +165,32 @@ describe('the tip', () => {
     const mended = { ...broken, faults: [] }
     const judged = (['valid', 'invalid', 'unknown'] as const).map((verdict) => tipText(mended, { ...fresh, checked: true, verdict }))
     for (const tip of [tipText(mended, fresh), ...judged]) expect(tip.length).toBeLessThanOrEqual(78)
+  })
+})
+
+describe('advice on repairs', () => {
+  const observed = { state: 'unhealthy', why: '', sinceNs: 0 } as const
+  const withStates = (...states: NodeScene['state'][]): NodeScene[] =>
+    healthyScene.nodes.map((node, at) => ({ ...node, state: states[at] ?? 'live' }))
+  const linksOfN1 = (fault: Pick<ImpairedLink, 'cut' | 'held' | 'loss'>): ImpairedLink[] =>
+    healthyScene.nodes.slice(1).map(({ id }) => ({ from: 'n1', to: id, words: '', ...fault }))
+  const commandsIn = (more: Partial<Scene>): readonly string[] => tipText({ ...broken, ...more }, fresh).match(/(?<=")\w+(?=")/g) ?? []
+
+  it('in an outage, names only the repairs of faults that are in force', () => {
+    const impairedLinks = linksOfN1({ cut: true })
+    expect(commandsIn({ observed, nodes: withStates('dead', 'asleep'), impairedLinks })).toEqual(['restart', 'wake', 'heal', 'recover'])
+    expect(commandsIn({ observed, nodes: withStates('dead') })).toEqual(['restart', 'recover'])
+    expect(commandsIn({ observed })).toEqual(['recover'])
+  })
+
+  it.each([
+    [{ cut: true }, 'heal'],
+    [{ cut: false, held: true }, 'recover'],
+    [{ cut: false, loss: 1 }, 'recover'],
+  ])('for sides that links with %j separate, names %s', (fault, command) => {
+    const impairedLinks = linksOfN1(fault)
+    expect(commandsIn({ impairedLinks })).toEqual([command])
+    const next = nextTourStep({ ...broken, impairedLinks }, { ...fresh, tried: new Set(['partition halves']) })
+    expect(next).toBe(command === 'heal' ? 'heal' : null)
   })
 })
