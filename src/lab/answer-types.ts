@@ -22,6 +22,8 @@ export interface Answer {
   readonly quotes?: readonly string[]
   /** For a `refused` answer, the line that was probably meant. The prompt suggests it next. */
   readonly correction?: string
+  /** The lessons that the report of `learn` lists, for a screen that lets the user choose one. */
+  readonly menu?: LessonMenu
   /** The verdicts of `check`, worst first, or the violation that failed an `expect`. */
   readonly verdicts?: readonly NamedVerdict[]
   /** Set if `value` is printed as it is, because the command is a protocol's own `add`, `mul` or `append`. */
@@ -39,6 +41,13 @@ export interface Answer {
   readonly facts?: ResultFacts
   readonly node?: string
   readonly ms: number
+}
+
+export interface LessonMenu {
+  /** Each lesson's name, with the index of the report's line on which it begins. Never empty. */
+  readonly entries: readonly { readonly lesson: string; readonly line: number }[]
+  /** The index of the entry to select at first. */
+  readonly suggested: number
 }
 
 /** How a command ended that the lab gave itself. */

@@ -1,11 +1,17 @@
 /** The services that a lab needs from higher layers. The code that opens the lab supplies them. */
 import type { RunEvent, RunResult } from '../report/result.ts'
+import type { LessonMenu } from './answer-types.ts'
 import type { CourseTerm } from './language/glossary-entry.ts'
+
+export interface CourseOverview {
+  readonly lines: readonly string[]
+  readonly menu?: LessonMenu
+}
 
 export interface Course {
   readonly terms: readonly CourseTerm[]
   lessonNames(): readonly string[]
-  learn(theme: string | null): Promise<{ readonly lines: readonly string[] } | { readonly why: string }>
+  learn(theme: string | null): Promise<CourseOverview | { readonly why: string }>
 }
 
 export interface LabFileRequest {

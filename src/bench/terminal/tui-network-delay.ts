@@ -78,7 +78,7 @@ async function withScreen<T>(lab: Lab, terminal: Terminal, work: () => Promise<T
     locals: new Map(),
     views,
     guide: null,
-    lessons: { whyNot: async () => null, next: async () => null },
+    lessons: { whyNot: async () => null },
     remember: () => {},
     failed,
     now,

@@ -10,12 +10,11 @@ import { LiveSceneSource } from '../../tui/screen/live-scene-source.ts'
 import type { SceneSource } from '../../tui/screen/types.ts'
 import { isUsageError, type LabPort } from '../../tui/session/lab-interface.ts'
 import { views } from '../../tui/views/registry.ts'
-import { lessonToContinue } from '../menu-lesson.ts'
 import type { NextInput } from '../run/next-input.ts'
 import { pageOffers } from '../run/page-rules.ts'
 import type { Press } from '../run/recording.ts'
 import type { InputGate } from './input-gate.ts'
-import { listLessons, menuLessons } from './lesson-progress.ts'
+import { listLessons } from './lesson-progress.ts'
 import type { OpenedRun } from './open-run.ts'
 import type { PageTerminal } from './page-terminal.ts'
 
@@ -60,7 +59,6 @@ export class PageScreen {
       lessons: {
         whyNot: async (name) =>
           lessonNames().includes(name) ? null : new UsageError(`this page has no lesson ${name}; "learn all" lists its lessons`),
-        next: async () => lessonToContinue(menuLessons())?.name ?? null,
       },
       offers: pageOffers,
       divert: (lines) => divert({ lines }),

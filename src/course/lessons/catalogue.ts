@@ -226,6 +226,11 @@ function rowsOf(lessons: readonly LessonInfo[]): readonly string[] {
   })
 }
 
+/** Whether this line of a listing is the first one of the lesson. */
+export function beginsRowOf({ name }: LessonInfo, line: string): boolean {
+  return `${line} `.includes(` min  ${name} `)
+}
+
 function wrapPieces(first: string, pieces: readonly string[], indent: string, columns = COLUMNS): readonly string[] {
   const lines: string[] = []
   let line = first

@@ -1,24 +1,30 @@
 /** Produces the output of `learn`: the lessons and the user's progress. */
+import type { CourseOverview } from '../../lab/injected-services.ts'
 import { NO_LESSON } from '../../lab/language/glossary-entry.ts'
 import { allDefinitions } from '../../lab/language/screen-glossary.ts'
 import { modes } from '../../modes/core-modes.ts'
 import { stateFolder } from '../../util/io/state-folder.ts'
 import { findCourseTerm } from '../glossary/course-terms.ts'
-import { type LessonInfo, lessonLines, lessonList, nextLesson, type PlayPlace, playLine, themesOf, weekOrThemeLines } from './catalogue.ts'
+import {
+  beginsRowOf,
+  type LessonInfo,
+  lessonLines,
+  lessonList,
+  nextLesson,
+  type PlayPlace,
+  playLine,
+  themesOf,
+  weekOrThemeLines,
+} from './catalogue.ts'
 import { progressFolder, readProgress } from './progress-store.ts'
 
 type Env = Readonly<Record<string, string | undefined>>
 
 /** Lists the lessons of one week or theme or `all`, or defines a glossary term. If nothing matches, returns an error message (`why`). */
-export function learnAbout(
-  env: Env,
-  theme: string | null,
-  at: PlayPlace = 'prompt',
-): { readonly lines: readonly string[] } | { readonly why: string } {
-  const lessons = loadLessons(env)
-  if (theme === 'all') return { lines: lessonLines(lessons, undefined, at) }
-  const lines = weekOrThemeLines(lessons, theme, undefined, at)
-  if (lines !== null) return { lines }
+export function learnAbout(env: Env, theme: string | null, at: PlayPlace = 'prompt'): CourseOverview | { readonly why: string } {
+  const lessons = lessonList(readProgress(progressFolder(stateFolder(env))))
+  const lines = theme === 'all' ? lessonLines(lessons, undefined, at) : weekOrThemeLines(lessons, theme, undefined, at)
+  if (lines !== null) return withMenu(lines, lessons)
   const definitions = theme === null ? [] : glossaryLines(lessons, theme, at)
   if (definitions.length > 0) return { lines: definitions }
   return {
@@ -35,10 +41,13 @@ function glossaryLines(lessons: readonly LessonInfo[], query: string, at: PlayPl
   return [`${word}: ${means}`, lesson === null ? NO_LESSON : `a lesson that shows it: ${playLine({ name: lesson }, at)}`]
 }
 
-export function nextToLearn(env: Env): string | null {
-  return nextLesson(loadLessons(env), null)?.name ?? null
-}
-
-function loadLessons(env: Env): readonly LessonInfo[] {
-  return lessonList(readProgress(progressFolder(stateFolder(env))))
+/** Suggests the next lesson of the course if it is listed, or else the next of those that are. */
+function withMenu(lines: readonly string[], lessons: readonly LessonInfo[]): CourseOverview {
+  const listed = lines.flatMap((text, line) => lessons.filter((info) => beginsRowOf(info, text)).map((info) => ({ info, line })))
+  if (listed.length === 0) return { lines }
+  const entries = listed.map(({ info, line }) => ({ lesson: info.name, line }))
+  const nextIndexes = [lessons, listed.map(({ info }) => info)]
+    .map((among) => nextLesson(among, null)?.name)
+    .map((next) => entries.findIndex(({ lesson }) => lesson === next))
+  return { lines, menu: { entries, suggested: nextIndexes.find((index) => index >= 0) ?? 0 } }
 }

@@ -45,7 +45,8 @@ function dashboardHelpLines({ command, words }: DashboardEndpoint): readonly str
 export async function executeLearn({ services: { course } }: LabPort, theme: string | null): Promise<CommandOutcome> {
   if (course === undefined) return refused('lessons are not available here. Run "splitbrain learn" in a shell')
   const overview = await course.learn(theme)
-  return 'why' in overview ? refused(overview.why) : report(overview.lines)
+  if ('why' in overview) return refused(overview.why)
+  return { ...report(overview.lines), ...(overview.menu && { menu: overview.menu }) }
 }
 
 /** Executes `reset`. Settings that the command does not name keep their current values, unless the mode changes. */

@@ -3,7 +3,7 @@ import { type Offers, offersAll } from '../../lab/language/offers.ts'
 import type { ModeBanner } from '../../protocol/mode.ts'
 import { cutToWidth, ellipsize, printable, textWidth } from '../../util/text-width.ts'
 import { type EditorState, isSearchFailing } from '../prompt/line-editor.ts'
-import { canOpenNodeView, NODE_VIEW, type ScreenState, viewState } from '../screen/screen-state.ts'
+import { canOpenNodeView, menuCommand, NODE_VIEW, type ScreenState, viewState } from '../screen/screen-state.ts'
 import type { BodyView } from '../screen/types.ts'
 import { glyphFor } from '../style/glyphs.ts'
 import { fitRow, rowWidth, type Span, type Style, type StyledRow, span } from '../style/styled-text.ts'
@@ -169,6 +169,13 @@ function hintsOf(state: ScreenState, digits: readonly KeyHint[], guide: string |
     case 'prompt': {
       if (editor.search !== null)
         return [['ctrl-r', 'older'], ...(isSearchFailing(editor) ? [] : [['Enter', 'runs it'] as const]), ['Esc', 'cancels']]
+      if (editor.line === '' && menuCommand(state) !== null)
+        return [
+          [arrows, 'select'],
+          ['Enter', 'plays the lesson'],
+          ['Esc', 'closes the menu'],
+          ['/', 'filter'],
+        ]
       if (answer !== null)
         return [
           [`${arrows} PgUp PgDn`, 'scroll'],

@@ -52,9 +52,8 @@ function conflictingWriteSteps(scene: Scene): readonly TourStep[] {
  * Returns the next command to suggest, or null. The tour suggests the welcome banner's examples, then a partition, then `recover` if
  * needed, then `check`.
  */
-export function nextTourStep(scene: Scene, { tried, checked, lesson }: TourProgress): string | null {
+export function nextTourStep(scene: Scene, { tried, checked }: TourProgress): string | null {
   const { banner, faultCount, faults, observed, predicted } = scene
-  if (lesson !== null) return `play ${lesson}`
   if (banner === null || observed === null) return null
   if (scene.remedy !== undefined) return scene.remedy
   const conflictStep = conflictingWriteSteps(scene).find(({ id }) => !tried.has(id))

@@ -16,11 +16,21 @@ import type { CommandItem, TranscriptItem } from '../transcript/transcript-items
 import { itemRows, transcriptRows } from '../transcript/transcript-rows.ts'
 import { answerSheet } from '../views/answer-view.ts'
 import { INVARIANTS_VIEW } from '../views/invariants-view.ts'
+import { lessonMenuSheet, menuOf } from '../views/lesson-menu-view.ts'
 import { nodeSheet } from '../views/node/node-view.ts'
 import { type Sheet, type SheetRequest, sheetView } from '../views/scrollable-view-layout.ts'
 import { type ScreenLayout, screenLayout } from './layout.ts'
 import type { ScreenProps } from './Screen.tsx'
-import { type KeyContext, LAB_VIEW, NODE_VIEW, OVERLAY_VIEW, type ScreenState, viewState, visibleView } from './screen-state.ts'
+import {
+  type KeyContext,
+  LAB_VIEW,
+  menuCommand,
+  NODE_VIEW,
+  OVERLAY_VIEW,
+  type ScreenState,
+  viewState,
+  visibleView,
+} from './screen-state.ts'
 import type { Area, BodyView, Guide } from './types.ts'
 
 export interface ScreenModel {
@@ -55,7 +65,7 @@ export function promptSuggestion({
   correction,
 }: Pick<ScreenModel, 'scene' | 'state' | 'done' | 'guide' | 'correction'>): string | null {
   if (state.focus !== 'prompt') return null
-  return ghostText(state.editor, correction ?? (guide === null ? nextTourStep(scene, done) : guide.ghost))
+  return ghostText(state.editor, correction ?? menuCommand(state) ?? (guide === null ? nextTourStep(scene, done) : guide.ghost))
 }
 
 /** What the area between header and prompt is drawn from, in the live lab and in a replay. */
@@ -66,6 +76,7 @@ function bodyViewOf({ state: { view, help, answer }, views, dashboard, offers, n
   const keyless = (name: string, sheet: (request: SheetRequest) => Sheet): BodyView =>
     sheetView({ digit: '', name, help: '', begins: 'top', sheet })
   if (help !== null) return keyless('help', (request) => helpSheet({ topic: help, views, dashboard, offers }, request))
+  if (answer !== null && menuOf(answer) !== undefined) return keyless('menu', (request) => lessonMenuSheet(answer, request))
   if (answer !== null) return keyless('answer', (request) => answerSheet(answer, request))
   if (view === NODE_VIEW) return keyless('node', (request) => nodeSheet(nodeDetails, request))
   return views.find(({ digit }) => digit === view)
@@ -127,6 +138,7 @@ function currentTip({ scene, state, done, guide, offers }: ScreenModel, { above,
   if (filter !== '' && state.focus !== 'filter') return `filter: ${filter} · / edits it, / then Esc clears it`
   if (below > 0) return `${ascii ? 'v' : '↓'} ${plural(below, 'more row')} below: PgDn`
   if (above > 0) return `${ascii ? '^' : '↑'} ${plural(above, 'more row')} above: PgUp`
+  if (menuCommand(state) !== null) return ''
   if (visibleView(state) === NODE_VIEW) return 'PgUp and PgDn scroll · / filters the data and the events'
   if (guide === null) return tipText(scene, done, offers)
   if (state.view === LAB_VIEW || visibleView(state) !== guide.view) return ''

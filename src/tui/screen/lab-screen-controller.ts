@@ -16,6 +16,7 @@ import { isPrediction, PredictionWatch } from '../transcript/prediction-watch.ts
 import type { CommandItem, TranscriptItem } from '../transcript/transcript-items.ts'
 import { TranscriptLog } from '../transcript/transcript-log.ts'
 import { anchoredScrollOffset } from '../transcript/transcript-rows.ts'
+import { menuOf } from '../views/lesson-menu-view.ts'
 import { buildFrame, isLongAnswer, layoutOf, promptSuggestion, type ScreenFrame, type ScreenModel, scrollContext } from './frame-builder.ts'
 import type { ScreenLayout } from './layout.ts'
 import { NodeDetailsPoller } from './node-details-poller.ts'
@@ -52,7 +53,7 @@ export class LabScreen extends ScreenHost {
   readonly #transcript = new TranscriptLog(({ status }) => this.counts[status]++)
   readonly #predictions = new PredictionWatch()
   readonly #pending: PendingCommands
-  readonly #tour: TourTracker
+  readonly #tour = new TourTracker()
   readonly #nodeDetails: NodeDetailsPoller | null
   readonly counts: SessionCounts
   /** The lesson to play next, if the user left with `play`. */
@@ -78,7 +79,6 @@ export class LabScreen extends ScreenHost {
     this.#terminal = terminal
     this.#lab = lab
     this.#options = options
-    this.#tour = new TourTracker(() => options.lessons.next())
     const readNode = lab.nodeDetails?.bind(lab)
     this.#nodeDetails = readNode === undefined ? null : new NodeDetailsPoller(readNode, () => this.scheduleDraw())
     this.#state = initialScreenState(options.history)
@@ -131,11 +131,12 @@ export class LabScreen extends ScreenHost {
     return super.run()
   }
 
-  /** Opens the newest command's answer over the view if it is too long for the transcript. The prompt keeps the focus. */
+  /** Opens the newest command's answer over the view if it is a menu, or too long for the transcript. The prompt keeps the focus. */
   #showAnswer(answer: CommandItem | null): void {
     const { focus, help, view } = this.#state
-    if (answer !== null && focus === 'prompt' && help === null && isLongAnswer(answer, view, this.#currentLayout(), this.#options.style))
-      this.#state = withOverlay(this.#state, { answer })
+    const needsOverlay = (item: CommandItem): boolean =>
+      menuOf(item) !== undefined || isLongAnswer(item, view, this.#currentLayout(), this.#options.style)
+    if (answer !== null && focus === 'prompt' && help === null && needsOverlay(answer)) this.#state = withOverlay(this.#state, { answer })
     this.scheduleDraw()
   }
 

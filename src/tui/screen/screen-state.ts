@@ -2,12 +2,14 @@
  * The screen's state and its pure reducer, which returns side effects to the caller. Each key in a fast burst thus sees the effect of the
  * one before.
  */
+import { quoteIfNeeded } from '../../lab/language/parser/tokenizer.ts'
 import { formatSpeed, nextSpeed } from '../../util/lab-time.ts'
 import { isQuitCommand, LAB_PROMPT, normaliseInputLine } from '../prompt/input-conventions.ts'
 import { type EditorState, initialEditorState, reduceKeys, withEffect } from '../prompt/line-editor.ts'
 import type { Tone } from '../style/styled-text.ts'
 import type { Key } from '../terminal/key-parser.ts'
 import type { CommandItem } from '../transcript/transcript-items.ts'
+import { menuOf, selectedLesson } from '../views/lesson-menu-view.ts'
 import { continuesAsCommand, type HotkeyContext, hotkeyCommand, isCommandPrefix, type PendingHotkey } from './node-hotkeys.ts'
 import type { ViewState } from './types.ts'
 
@@ -85,9 +87,16 @@ export function viewState(state: ScreenState, view = visibleView(state)): ViewSt
   return { ...(state.views[view] ?? INITIAL_VIEW_STATE), node: state.node }
 }
 
-/** Opens a help topic or an answer at its first row. Without either, closes the overlay. */
+/** Opens a help topic or an answer at its first row, or a menu at its suggested lesson. Without either, closes the overlay. */
 export function withOverlay(state: ScreenState, overlay: Partial<Pick<ScreenState, 'help' | 'answer'>> = {}): ScreenState {
-  return withView({ ...state, help: null, answer: null, ...overlay }, INITIAL_VIEW_STATE, OVERLAY_VIEW)
+  const scroll = menuOf(overlay.answer ?? null)?.suggested ?? 0
+  return withView({ ...state, help: null, answer: null, ...overlay }, { ...INITIAL_VIEW_STATE, scroll }, OVERLAY_VIEW)
+}
+
+/** Returns the command that plays the lesson selected in the open menu, or null. */
+export function menuCommand(state: ScreenState): string | null {
+  const lesson = selectedLesson(state.answer, viewState(state))
+  return lesson === null ? null : `play ${quoteIfNeeded(lesson)}`
 }
 
 /** Whether the prompt has the focus and is empty, so that single-key shortcuts apply. */
@@ -167,6 +176,8 @@ function promptKey(state: ScreenState, key: Key, context: KeyContext): ScreenSta
   const { editor } = state
   const name = key.name
   const isEscape = name === 'escape' && editor.search === null && editor.choice === null
+  const play = name === 'enter' && isPromptIdle(state) ? menuCommand(state) : null
+  if (play !== null) return submitForKey(withOverlay(state), play)
   if (state.answer !== null && (isEscape || (name === 'enter' && isPromptIdle(state)))) return withOverlay(state)
   // If the view is scrolled, the End key resets the scroll position instead of accepting the suggested command.
   if (name === 'end' && isPromptIdle(state) && viewState(state).scroll > 0) return withView(state, { scroll: 0 })

@@ -73,7 +73,6 @@ export interface Guide {
 export interface LessonCatalog {
   /** Returns a usage error if there is no such lesson, or else null. */
   whyNot(name: string): Promise<Error | null>
-  next(): Promise<string | null>
 }
 
 export interface LabScreenOptions {

@@ -65,7 +65,6 @@ export async function runInteractiveSession(
     // Import the lesson modules lazily: they pull in the whole lab language and would delay the first frame by a tenth.
     lessons: {
       whyNot: async (name) => (await import('../../course/lessons/catalogue.ts')).lessonLoadError(name),
-      next: async () => (await import('../../course/lessons/learn-command.ts')).nextToLearn(options.env),
     },
     remember: (line) => void appendCommandHistory(historyFile, [line]),
     failed: fail,

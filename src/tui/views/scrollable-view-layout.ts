@@ -7,6 +7,8 @@ export interface Sheet {
   readonly head: readonly StyledRow[]
   readonly body: readonly StyledRow[]
   readonly foot: readonly StyledRow[]
+  /** In a menu, the body rows that can be selected. The scroll offset then counts these, and the body follows the selection. */
+  readonly choices?: readonly number[]
 }
 
 /** The input for rendering a view's content. `need` is the number of body rows to render, counted from the end where the view starts. */
@@ -48,7 +50,8 @@ export function sheetView({ digit, name, help, begins, sheet }: SheetSpec): Body
     help,
     begins,
     extent(scene, state, area, style) {
-      const { head, body, foot } = draw(scene, state, area, style, MAX_ROWS)
+      const { head, body, foot, choices = [] } = draw(scene, state, area, style, MAX_ROWS)
+      if (choices.length > 0) return choices.length - 1
       return Math.max(0, body.length - allocateRows({ head, body, foot }, area.rows).body)
     },
     rows(scene, state, area, style) {
@@ -56,7 +59,8 @@ export function sheetView({ digit, name, help, begins, sheet }: SheetSpec): Body
       // Request one extra row, to find out whether there is more to scroll to.
       const content = draw(scene, state, area, style, state.scroll + area.rows + 1)
       const room = allocateRows(content, area.rows)
-      const scroll = Math.min(Math.max(0, state.scroll), Math.max(0, content.body.length - room.body))
+      const offset = offsetOfChoice(content, state.scroll, room.body) ?? state.scroll
+      const scroll = Math.min(Math.max(0, offset), Math.max(0, content.body.length - room.body))
       const first = begins === 'top' ? scroll : Math.max(0, content.body.length - room.body - scroll)
       const body = content.body.slice(first, first + room.body)
       const more = { above: first, below: content.body.length - first - body.length }
@@ -66,6 +70,15 @@ export function sheetView({ digit, name, help, begins, sheet }: SheetSpec): Body
       return [...head, ...body, ...content.foot.slice(0, room.foot)].map((row) => [...margin, ...fitRow(row, columns)])
     },
   }
+}
+
+/** Scrolls in proportion to the selection, so that the text before the first choice and after the last one comes into view too. */
+function offsetOfChoice({ body, choices = [] }: Sheet, selected: number, height: number): number | null {
+  const index = Math.min(selected, choices.length - 1)
+  const row = choices[index]
+  if (row === undefined) return null
+  const proportional = Math.round(((body.length - height) * index) / Math.max(1, choices.length - 1))
+  return Math.min(row, Math.max(row - height + 1, proportional))
 }
 
 /** Divides the height among the sections. The header gets at most half, and the footer at most half of the rest. */

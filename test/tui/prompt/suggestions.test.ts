@@ -6,7 +6,7 @@ import { bannerLines, ghostText, nextTourStep, tipText, tourSteps } from '../../
 import type { TourProgress } from '../../../src/tui/prompt/tour-tracker.ts'
 import { healthyScene } from '../fake-lab.ts'
 
-const fresh: TourProgress = { tried: new Set(), checked: false, verdict: null, lesson: null }
+const fresh: TourProgress = { tried: new Set(), checked: false, verdict: null }
 const broken = { ...healthyScene, faultCount: 1, faults: ['n4 dead'] }
 
 describe('the banner', () => {
@@ -52,10 +52,6 @@ describe('the next tour step', () => {
 
   it('is check as soon as no fault remains, even before the tour ends', () => {
     expect(nextTourStep({ ...broken, faults: [] }, fresh)).toBe('check')
-  })
-
-  it('is the next lesson right after learn', () => {
-    expect(nextTourStep(healthyScene, { ...fresh, lesson: 'election/split-vote' })).toBe('play election/split-vote')
   })
 
   it('is recover when too few nodes remain to answer', () => {

@@ -27,12 +27,11 @@ function start(size: Area = { columns: 100, rows: 26 }, guide: Guide | null = nu
     },
     history: ['put city Bergen'],
     style: { colour: true, ascii: false },
-    locals: new Map([['learn', async () => ['leader.md  The first leader']]]),
+    locals: new Map([['labs', async () => ['leader.md  The first leader']]]),
     views,
     guide,
     lessons: {
       whyNot: async (name) => (['election/first-leader', 'my lab.md'].includes(name) ? null : new UsageError(`there is no ${name}`)),
-      next: async () => 'election/first-leader',
     },
     remember: (line) => void remembered.push(line),
     // Freeze the clock, so that a slow machine cannot add seconds to the displayed waiting times. The frame writer's timers still run.
@@ -259,13 +258,23 @@ describe('the lab on a screen of 100 by 26', () => {
     expect(await slow.ended).toBe(0)
   })
 
-  it('an error names the unknown word, and the screen handles learn itself', async () => {
+  it('an error names the unknown word, and the screen handles labs itself', async () => {
     const { terminal, sees } = start()
     terminal.type('gte city\r')
     await sees(/❯ gte city {2}→ unknown command "gte", did you mean get\?/)
+    terminal.type('labs\r')
+    await sees(/❯ labs {2}→ leader\.md {2}The first leader/)
+  })
+
+  it('learn opens a menu even if it is short, and Enter plays the selected lesson', async () => {
+    const { lab, terminal, screen, ended, sees } = start()
     terminal.type('learn\r')
-    await sees(/❯ learn {2}→ leader\.md {2}The first leader/)
-    await sees(/❯ play election\/first-leader\n/)
+    await eventually(() => expect(lab.asked).toEqual(['learn']))
+    const entries = ['election/first-leader', 'my lab.md'].map((lesson, line) => ({ lesson, line }))
+    lab.answer('learn', ok({ value: 'first\nsecond', isReport: true, menu: { entries, suggested: 0 } }))
+    await sees(/▸first/)
+    terminal.type('\x1b[B\r')
+    expect([await ended, screen.lesson]).toEqual([0, 'my lab.md'])
   })
 
   it('play exits to an existing lesson, and stays open for an unknown one', async () => {

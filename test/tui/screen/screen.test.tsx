@@ -21,7 +21,7 @@ function model(scene: Scene = healthyScene, more: Partial<ScreenModel> = {}): Sc
     dashboard: null,
     state: initialScreenState([]),
     items: [{ type: 'command', line: 'put city Oslo', sinceMs: 0, outcome: { type: 'answer', answer: ok({ node: 'n4' }) } }],
-    done: { tried: new Set(), checked: false, verdict: null, lesson: null },
+    done: { tried: new Set(), checked: false, verdict: null },
     views,
     guide: null,
     nowMs: 0,
