@@ -56,7 +56,7 @@ function keysTopic(offers: Offers): HelpTopic {
       ['Space', 'freezes or resumes the screen; the nodes keep running'],
       ['- + 0 .', '- slow motion, + faster, 0 stops time, . steps to the next event'],
       ['/', 'filters rows by these words; !word excludes a word'],
-      ['Esc', 'node list: arrows select, k kills, r restarts, s, p, h; i returns'],
+      ['Esc', 'node list: arrows, j, k select; x kills, r restarts, s, p, h; i returns'],
       ['Esc, Enter', "shows a node's state, data, faults and last events"],
       ['ctrl-c', `stops the newest command, or the step of a lesson${offers('quit') ? '; twice quits' : ''}`],
       ...(offers('ctrl-d') && offers('ctrl-l') ? [['ctrl-d, ctrl-l', 'quits; redraws'] as const] : []),

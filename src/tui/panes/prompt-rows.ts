@@ -158,7 +158,7 @@ function hintsOf(state: ScreenState, digits: readonly KeyHint[], guide: string |
         [arrows, 'node'],
         ...(view === NODE_VIEW ? [back] : []),
         ...(canOpenNodeView(state) ? [['Enter', 'details'] as const] : []),
-        ['k', 'kill'],
+        ['x', 'kill'],
         ['r', 'restart'],
         ['s', 'sleep'],
         ['p', 'isolate'],

@@ -42,7 +42,7 @@ const CLOSE_TIMEOUT_MS = 5000
 /** Redraw interval while idle, to keep elapsed-time counters moving. */
 const TICK_MS = 1000
 const ANIMATION_FRAME_MS = 50
-/** Delay before a node hotkey (such as `k` for kill) takes effect. The next key cancels it if the user turns out to be typing a command. */
+/** Delay before a node hotkey (such as `x` for kill) takes effect. The next key cancels it if the user turns out to be typing a command. */
 const HOTKEY_DELAY_MS = 500
 const QUIT_HINT: PromptHint = { text: 'ctrl-c again quits', tone: 'warn' }
 

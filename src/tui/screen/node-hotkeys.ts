@@ -1,4 +1,4 @@
-/** Hotkeys for the selected node, such as `k` to kill it. Each submits an ordinary command, so the user learns the command language. */
+/** Hotkeys for the selected node, such as `x` to kill it. Each submits an ordinary command, so the user learns the command language. */
 import type { NodeScene, Scene } from '../../events/scene/scene.ts'
 import type { Completer } from '../prompt/line-editor.ts'
 
@@ -27,17 +27,24 @@ export function isCommandPrefix(text: string, { complete }: HotkeyContext): bool
   return word !== '' && complete(word, word.length).candidates.length > 0
 }
 
+/** Whether the text has only the letters that move the selection: `j` down and `k` up. */
+export function isMovement(text: string): boolean {
+  return /^[jk]+$/.test(text)
+}
+
 /** For each hotkey, the keys that undo it. Pressing one of them right afterwards is taken as a second hotkey, not as typing. */
-const UNDONE_BY: Readonly<Record<string, string>> = { k: 'r', r: 'k', s: 's', p: 'ph', h: 'p' }
+const UNDONE_BY: Readonly<Record<string, string>> = { x: 'r', r: 'x', s: 's', p: 'ph', h: 'p' }
 
 /** Whether the `text` that followed a hotkey letter shows that the user is typing a command instead. */
 export function continuesAsCommand(hotkey: PendingHotkey, text: string, context: HotkeyContext): boolean {
+  // A held `j` or `k` repeats as fast as a paste.
+  if (isMovement(text)) return isCommandPrefix(`${hotkey.char}${text}`, context)
   const isFast = (context.nowMs ?? 0) - hotkey.atMs < PASTE_INTERVAL_MS
   return isFast || isCommandPrefix(`${hotkey.char}${text}`, context) || isMistyped(hotkey, text)
 }
 
 /**
- * Whether the user is typing a misspelt command such as `ksill`. Assumed if the letter after the hotkey is neither its undo key nor `i`,
+ * Whether the user is typing a misspelt command such as `rsetart`. Assumed if the letter after the hotkey is neither its undo key nor `i`,
  * which focuses the prompt.
  */
 function isMistyped({ char, command }: PendingHotkey, text: string): boolean {
@@ -48,7 +55,7 @@ export function hotkeyCommand(node: string | null, char: string, { nodes, impair
   if (node === null) return null
   const isPaused = nodes.find(({ id }) => id === node)?.state === 'asleep'
   switch (char) {
-    case 'k':
+    case 'x':
       return `kill ${node}`
     case 'r':
       return `restart ${node}`

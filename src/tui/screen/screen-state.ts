@@ -10,7 +10,7 @@ import type { Tone } from '../style/styled-text.ts'
 import type { Key } from '../terminal/key-parser.ts'
 import type { CommandItem } from '../transcript/transcript-items.ts'
 import { menuOf, selectedLesson } from '../views/lesson-menu-view.ts'
-import { continuesAsCommand, type HotkeyContext, hotkeyCommand, isCommandPrefix, type PendingHotkey } from './node-hotkeys.ts'
+import { continuesAsCommand, type HotkeyContext, hotkeyCommand, isCommandPrefix, isMovement, type PendingHotkey } from './node-hotkeys.ts'
 import type { ViewState } from './types.ts'
 
 export type ScreenFocus = 'prompt' | 'nodes' | 'filter'
@@ -61,6 +61,8 @@ export const NODE_VIEW = 'node'
 export const OVERLAY_VIEW = 'overlay'
 const INITIAL_VIEW_STATE: ViewState = { scroll: 0, filter: '', node: null }
 const MAX_FILTER_LENGTH = 200
+/** In earlier versions `k` killed the node. */
+const KILL_KEY_HINT: PromptHint = { text: 'k moves up and j down; x kills the node', tone: 'dim' }
 
 export function initialScreenState(history: readonly string[]): ScreenState {
   return {
@@ -286,7 +288,8 @@ function nodesKey(state: ScreenState, key: Key, context: KeyContext): ScreenStat
         return state
     }
   }
-  if ([...key.text].length === 1) return nodeHotkey(state, key.text, context)
+  const chars = [...key.text]
+  if (chars.length === 1 || isMovement(key.text)) return chars.reduce((current, char) => nodeHotkey(current, char, context), state)
   // Several characters that arrive at once are a command, not hotkeys. A leading `i` or `:` that starts no command only focuses the prompt.
   const hasPromptPrefix = /^[i:]/.test(key.text) && !isCommandPrefix(key.text, context)
   return handleText({ ...state, focus: 'prompt' }, hasPromptPrefix ? key.text.slice(1) : key.text, context)
@@ -341,10 +344,10 @@ function nodeHotkey(state: ScreenState, char: string, context: KeyContext): Scre
   if (char === 'i' || char === ':') return { ...state, focus: 'prompt', letter: state.editor.line === '' ? pending : null }
   if (char === 'g' || char === 'G')
     return { ...scrollView(state, char === 'g' ? Number.NEGATIVE_INFINITY : Number.POSITIVE_INFINITY, context), letter: pending }
+  if (char === 'j') return { ...moveSelection(state, 1, context), letter: pending }
+  if (char === 'k') return { ...moveSelection(state, -1, context), letter: pending, hint: KILL_KEY_HINT }
   const command = hotkeyCommand(state.node, char, context)
-  const waiting = { ...state, letter: { ...pending, command } }
-  if (command !== null && !isCommandPrefix(char, context)) return commitHotkey(waiting)
-  if (command !== null) return { ...waiting, hint: { text: `${command}; Esc cancels`, tone: 'dim' } }
+  if (command !== null) return { ...state, letter: { ...pending, command }, hint: { text: `${command}; Esc cancels`, tone: 'dim' } }
   const hot = globalHotkey(state, char, context)
   if (hot !== null) return hot
   if (isCommandPrefix(char.toLowerCase(), context)) return handleText({ ...state, focus: 'prompt' }, char, context)

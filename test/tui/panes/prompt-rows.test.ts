@@ -75,7 +75,7 @@ describe('the key hints', () => {
     const row = (of: ScreenState, columns = 200) => text(keysRow({ state: of, views, banner: null, guide: null }, columns, style))
     expect(row(state())).toMatch(/^ \? help {2}Esc nodes {2}1 lab {2}2 messages .* {2}ctrl-d quits .* PgUp scrolls$/)
     for (const columns of [60, 80, 100, 110, 120]) expect(row(state(), columns)).toContain('ctrl-d quits')
-    expect(row(state({ focus: 'nodes' }))).toBe(' ↑↓ node  k kill  r restart  s sleep  p isolate  h heal  i prompt  ? help')
+    expect(row(state({ focus: 'nodes' }))).toBe(' ↑↓ node  x kill  r restart  s sleep  p isolate  h heal  i prompt  ? help')
     expect(row(state({ focus: 'filter' }))).toMatch(/^ Enter applies it/)
     expect(row(state({ help: 0 }))).toMatch(/^ Esc closes help/)
     expect(row(state(), 80)).toBe(' ? help  Esc nodes  1-6 views  ctrl-d quits  Space freezes  Tab completes')

@@ -320,7 +320,7 @@ describe('the lab on a screen of 100 by 26', () => {
     const { lab, terminal, sees } = start()
     terminal.type('\x1b')
     await sees(/▸ ★ n4/)
-    terminal.type('k')
+    terminal.type('x')
     await eventually(() => expect(lab.asked).toEqual(['kill n4']))
     lab.answer('kill n4', ok({ text: 'killed n4; undo: restart n4' }))
     await sees(/❯ kill n4 {2}→ ok killed n4; undo: restart n4/)

@@ -14,7 +14,7 @@ import {
 import { KeyParser } from '../../../src/tui/terminal/key-parser.ts'
 import { healthyScene } from '../fake-lab.ts'
 
-const COMMANDS = ['get', 'heal', 'isolate', 'kill', 'partition', 'promote', 'put', 'restart', 'sleep', 'status']
+const COMMANDS = ['get', 'heal', 'isolate', 'join', 'kill', 'partition', 'promote', 'put', 'restart', 'sleep', 'status']
 
 const world: KeyContext = {
   complete: (line, cursor) => ({
@@ -128,7 +128,7 @@ describe('Esc', () => {
   })
 
   it.each([
-    ['k', ['kill n4']],
+    ['x', ['kill n4']],
     ['r', ['restart n4']],
     ['s', ['sleep n4']],
     ['p', ['isolate n4']],
@@ -150,14 +150,11 @@ describe('Esc', () => {
     expect([state.focus, state.editor.line]).toEqual(['prompt', `${command} n1`])
   })
 
-  it.each(['ksill n1', 'klil n1', 'rsetart n1', 'sdleep n1', 'ptu x 1', 'hael'])(
-    '%s, mistyped, also becomes a prompt line and triggers no hotkey',
-    (line) => {
-      let state = type('\x1b')
-      for (const [at, char] of [...line].entries()) state = type(char, state, { nowMs: at * 300 })
-      expect([submitted(state), state.editor.line]).toEqual([[], line])
-    },
-  )
+  it.each(['rsetart n1', 'sdleep n1', 'ptu x 1', 'hael'])('%s, mistyped, also becomes a prompt line and triggers no hotkey', (line) => {
+    let state = type('\x1b')
+    for (const [at, char] of [...line].entries()) state = type(char, state, { nowMs: at * 300 })
+    expect([submitted(state), state.editor.line]).toEqual([[], line])
+  })
 
   it('a capitalised command also becomes a prompt line and loses no letter', () => {
     let state = type('\x1b')
@@ -173,10 +170,26 @@ describe('Esc', () => {
 
   it('input faster than human typing becomes a prompt line, whatever it spells', () => {
     expect(type('kx n1', type('\x1b')).editor.line).toBe('kx n1')
-    const burst = type('x', type('k', type('\x1b'), { nowMs: 100 }), { nowMs: 105 })
-    expect([submitted(burst), burst.editor.line]).toEqual([[], 'kx'])
-    const byHand = type('r', type('k', type('\x1b'), { nowMs: 100 }), { nowMs: 400 })
+    const burst = type('r', type('x', type('\x1b'), { nowMs: 100 }), { nowMs: 105 })
+    expect([submitted(burst), burst.editor.line]).toEqual([[], 'xr'])
+    const byHand = type('r', type('x', type('\x1b'), { nowMs: 100 }), { nowMs: 400 })
     expect([submitted(byHand), byHand.letter?.command]).toEqual([['kill n4'], 'restart n4'])
+  })
+
+  it.each([
+    ['pressed slowly', [...'kkkj'], 300],
+    ['held', [...'kkkj'], 10],
+    ['in bursts', ['k', 'kkj'], 0],
+  ])('j and k, %s, move the selection and run nothing', (_, inputs, intervalMs) => {
+    const state = inputs.reduce((now, text, at) => type(text, now, { nowMs: at * intervalMs }), type('\x1b'))
+    expect([state.focus, state.node, state.editor.line, submitted(commitHotkey(state))]).toEqual(['nodes', 'n2', '', []])
+  })
+
+  it('k names the key that kills, which then acts on the new selection', () => {
+    const moved = type('k', type('\x1b'))
+    expect(moved.hint?.text).toContain('x kills')
+    const killed = type('j', type('x', moved, { nowMs: 300 }), { nowMs: 600 })
+    expect([submitted(killed), killed.focus, killed.node]).toEqual([['kill n3'], 'nodes', 'n4'])
   })
 
   it('s wakes a sleeping node', () => {
@@ -194,8 +207,8 @@ describe('Esc', () => {
   })
 
   it('an unbound letter shows a hint and does nothing', () => {
-    const state = type('x', type('\x1b'))
-    expect([state.hint?.text, submitted(state)]).toEqual(['x does nothing here; press i to type, or ? for help', []])
+    const state = type('z', type('\x1b'))
+    expect([state.hint?.text, submitted(state)]).toEqual(['z does nothing here; press i to type, or ? for help', []])
   })
 
   it('i followed by a command in one burst submits the command', () => {
@@ -264,7 +277,7 @@ describe('the node view', () => {
 
   it('does not open if the prompt has text, or if Enter confirms a hotkey', () => {
     expect(type('\r', type('\x1b', type('get')))).toMatchObject({ view: '1', focus: 'prompt' })
-    const killed = type('\r', type('k', selected))
+    const killed = type('\r', type('x', selected))
     expect([killed.view, killed.focus, submitted(killed)]).toEqual(['3', 'prompt', ['kill n4']])
   })
 })
