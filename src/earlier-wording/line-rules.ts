@@ -3,7 +3,7 @@
 import { REPLY_PHRASES } from '../protocol/reply-reasons.ts'
 import { type PhraseChange, rewritePhrases } from '../util/phrase-rewriter.ts'
 import phrases from './phrases.json' with { type: 'json' }
-import { withHealthReasonsOf040, withHealthReasonsOf050, withHealthReasonsOf070, withHealthTermsOf020, withLegacyTerms } from './terms.ts'
+import { withHealthReasonsOf040, withHealthReasonsOf050, withHealthReasonsOf060, withHealthTermsOf020, withLegacyTerms } from './terms.ts'
 
 const toChange = ([today = '', before = '']: readonly string[]): PhraseChange => [today, before]
 
@@ -65,7 +65,7 @@ const CHOICES = /(?<=[aA]vailable(?: \w+)?: |one of: |these options: |one or mor
 /** Returns every earlier wording of an answer line, newest first; empty if its wording never changed. */
 export function legacyWordingsOf(line: string): readonly string[] {
   const spaced = line.replace(CHOICES, (list) => list.replaceAll(', ', ' '))
-  const reasons = [line, withHealthReasonsOf070(line)]
+  const reasons = [line, withHealthReasonsOf060(line)]
     .flatMap((text) => [text, ...withHealthReasonsOf050(text)])
     .flatMap((text) => [text, ...withHealthReasonsOf040(text)])
     .flatMap((text) => [text, withHealthTermsOf020(text)])

@@ -36,8 +36,8 @@ export function withHealthTermsOf020(line: string): string {
     .replace(/\bwrites should fail:/, 'writes fail:')
 }
 
-/** Version 0.7.0 called the test reads the probe. */
-export function withHealthReasonsOf070(line: string): string {
+/** Version 0.6.0 called the test reads the probe. */
+export function withHealthReasonsOf060(line: string): string {
   return line
     .replace(
       /\b((?:[a-z]+\d+ )+(?:and \d+ more )?)(?:does|do) not answer test reads\b/,

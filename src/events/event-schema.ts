@@ -116,6 +116,7 @@ const SCHEMAS: Readonly<Record<KnownEvent['type'], TypePredicate>> = {
     ok: number,
     fail: number,
     conflicts: optional(number),
+    behind: optional(fields<{ dueP99Ms: number; wantedRate: number }>({ dueP99Ms: number, wantedRate: number })),
     info: number,
     p50Ms: nullable(number),
     p99Ms: nullable(number),

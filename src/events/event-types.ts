@@ -195,13 +195,13 @@ export type SampleEvent =
       readonly ms: number
       readonly ok: number
       readonly fail: number
-      /** How many of `fail` were conflicts of a `cas`, which a working store has too. Absent if none was, and in older recordings. */
+      /** How many of `fail` were answers, such as the conflict of a `cas`, which a working store has too. Absent if none was, and in older recordings. */
       readonly conflicts?: number | undefined
       readonly info: number
       readonly p50Ms: number | null
       readonly p99Ms: number | null
       /** Set if the p99 is much longer from when a load's requests were due. `wantedRate` is that load's, in requests a second. */
-      readonly behind?: { readonly dueP99Ms: number; readonly wantedRate: number }
+      readonly behind?: { readonly dueP99Ms: number; readonly wantedRate: number } | undefined
       /** Number of messages that the nodes sent, by type. */
       readonly sent: Readonly<Record<string, number>>
     }

@@ -2,6 +2,7 @@
  * Measures throughput and latency between samples. It counts events as they happen, so it keeps working after the history has reached its
  * size limit.
  */
+import { isServedBy } from '../../checkers/availability.ts'
 import type { SampleEvent } from '../../events/event-types.ts'
 import type { HistoryEvent } from '../../history/event-types.ts'
 import { differsMuch } from '../../report/load-shortfall.ts'
@@ -36,13 +37,13 @@ export class ThroughputMeter {
   }
 
   /** Counts one history event. The events of each client process must arrive in order: the invocation, then its completion. */
-  record({ type, process, time, error }: Pick<HistoryEvent, 'type' | 'process' | 'time' | 'error'>): void {
+  record({ type, process, time, error, served }: Pick<HistoryEvent, 'type' | 'process' | 'time' | 'error' | 'served'>): void {
     if (type === 'invoke') {
       if (this.#invokedNs.size < MAX_PENDING) this.#invokedNs.set(process, time)
       return
     }
     this.#ended[type]++
-    if (type === 'fail' && error === 'conflict') this.#conflicts++
+    if (type === 'fail' && isServedBy({ type, error, served })) this.#conflicts++
     const startNs = this.#invokedNs.get(process)
     this.#invokedNs.delete(process)
     if (type !== 'ok' || startNs === undefined || this.#latenciesNs.length >= MAX_LATENCY_SAMPLES) return

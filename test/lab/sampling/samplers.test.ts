@@ -146,9 +146,20 @@ test('throughput counts operations completed since the last sample, and tracks t
 
 test('conflicts are counted among the failures, once', () => {
   const meter = new ThroughputMeter()
-  for (const error of ['conflict', 'no-leader']) meter.record({ ...done('fail', 1, 0), error })
-  expect(meter.take()).toMatchObject({ fail: 2, conflicts: 1 })
+  for (const error of ['conflict', 'differs', 'no-leader']) meter.record({ ...done('fail', 1, 0), error })
+  expect(meter.take()).toMatchObject({ fail: 3, conflicts: 2 })
   expect(meter.take()).not.toHaveProperty('conflicts')
+})
+
+test('a sample has the latency since the requests were due, if that is much longer', () => {
+  const sample = (lateMs) => {
+    const meter = new ThroughputMeter({ rate: 200, schedule: { dueNsOf: (startNs) => startNs - lateMs * 1e6 } })
+    meter.record({ type: 'invoke', process: 1, time: 1e9 })
+    meter.record({ type: 'ok', process: 1, time: 1.005e9 })
+    return meter.take()
+  }
+  expect(sample(900)).toMatchObject({ p99Ms: 5, behind: { dueP99Ms: 905, wantedRate: 200 } })
+  expect(sample(20)).not.toHaveProperty('behind')
 })
 
 test('throughput is still measured when the history is full', () => {
