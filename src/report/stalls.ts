@@ -1,4 +1,5 @@
 /** Says which stalls of the machine matter, for labs, marking and reporters alike. Only the lab time that passed in a stall counts. */
+import { partitionPoint } from '../util/binary-search.ts'
 import type { Stall } from './result.ts'
 
 /** Less lost time than this is not reported, and explains no missed deadline: looking at a claim again takes about as long. */
@@ -33,16 +34,22 @@ export function spanOf(stall: Stall): Span {
 
 /** Returns how much of a period was taken by stalls. Several processes may report the same stall, which counts once. */
 export function stalledMs(stalls: readonly Stall[], fromNs: number, toNs: number): number {
-  return coveredMs(stalls.map(spanOf), fromNs, toNs)
+  return coveredMs(unionOf(stalls.map(spanOf)), { fromNs, toNs })
 }
 
-export function coveredMs(spans: readonly Span[], fromNs: number, toNs: number): number {
-  const overlapping = spans.filter((span) => span.toNs > fromNs && span.fromNs < toNs)
-  let [sumNs, coveredNs] = [0, fromNs]
-  for (const span of overlapping.sort((a, b) => a.fromNs - b.fromNs)) {
-    const endNs = Math.min(span.toNs, toNs)
-    sumNs += Math.max(0, endNs - Math.max(span.fromNs, coveredNs))
-    coveredNs = Math.max(coveredNs, endNs)
+/** Returns disjoint spans in the order of time. */
+export function unionOf(spans: readonly Span[]): Span[] {
+  const union: Span[] = []
+  for (const span of spans.toSorted((a, b) => a.fromNs - b.fromNs)) {
+    const last = union.at(-1)
+    if (last === undefined || span.fromNs > last.toNs) union.push(span)
+    else union[union.length - 1] = { fromNs: last.fromNs, toNs: Math.max(last.toNs, span.toNs) }
   }
-  return sumNs / 1e6
+  return union
+}
+
+export function coveredMs(union: readonly Span[], { fromNs, toNs }: Span): number {
+  const first = partitionPoint(union.length, (at) => (union[at] as Span).toNs <= fromNs)
+  const end = partitionPoint(union.length, (at) => (union[at] as Span).fromNs < toNs)
+  return union.slice(first, end).reduce((sum, span) => sum + Math.min(span.toNs, toNs) - Math.max(span.fromNs, fromNs), 0) / 1e6
 }

@@ -10,6 +10,7 @@ import type { CheckResult } from '../../report/result.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { abortableDelay, type CommandScope } from '../commands/command-context.ts'
 import { excuseOfClaim } from '../commands/stall-excuse.ts'
+import { warnIfLatencyOmitted } from '../exercised/omitted-latency.ts'
 import { warnIfNoOperation, warnOfStaleEvidence } from '../exercised/stale-evidence.ts'
 import type { Expectation } from '../language/command-ast.ts'
 import type { Run } from '../run/run.ts'
@@ -212,6 +213,7 @@ export class AlwaysMonitor {
     if (coverageOf(rule.evidence, last) === 'stale')
       warnOfStaleEvidence(scope, `"always ${rule.expectation.text}" was not judged after "${last?.text}": ${whyUndecided(rule)}`)
     warnIfNoOperation(scope, rule.expectation)
+    warnIfLatencyOmitted(scope, rule.expectation)
   }
 
   async #finalResult(rule: ArmedRule, patient: boolean): Promise<AlwaysResult> {

@@ -19,8 +19,8 @@ export function notesOfResult(session: SessionNotes, cases: readonly CaseResult[
  * Names the rules that broke on this cluster, unless a check has reported the violation or the lab expects one. Call it after the cluster's
  * last check.
  */
-export function noteBrokenRules({ checked, sceneTracker }: Run, { brokenRules, notes, expectsViolation }: Session): void {
-  if (expectsViolation) return
+export function noteBrokenRules({ checked, sceneTracker, options }: Run, { brokenRules, notes, expectsViolation }: Session): void {
+  if (expectsViolation || options.isChallenge) return
   const violated = [...checked].flatMap(([name, { verdict }]) => (verdict.verdict === 'invalid' ? name : []))
   for (const [rule, why] of brokenRules) {
     // The other rules are checks of the history.

@@ -6,7 +6,6 @@ import { type ProcessStat, TICK_MS, threadStat } from '../../../util/io/procfs.t
 interface Look {
   /** Identifies the heartbeat. */
   readonly dueMs: number
-  readonly atMs: number
   /** Null if the thread was in no handler, or the system does not tell. */
   readonly stat: ProcessStat | null
   readonly allowedMs: number
@@ -14,7 +13,7 @@ interface Look {
 
 /**
  * The scheduler adds a wait to a thread's account only when that wait has ended. So this class samples the thread's state instead: a
- * thread that is runnable gets the CPU time that it has used, one that is stopped gets nothing, and one that blocks gets all the time.
+ * thread that is runnable gets the CPU time that it has used, one that is stopped gets nothing, and one that blocks is not late at all.
  */
 export class HandlerAllowance {
   readonly #looks = new Map<string, Look>()
@@ -24,14 +23,10 @@ export class HandlerAllowance {
     const last = this.#looks.get(name)
     const stat = handlerThread === null ? null : threadStat(pid, handlerThread)
     const earlierMs = last?.dueMs === dueMs ? last.allowedMs : 0
-    const allowedMs = earlierMs + (handlerThread === null || last === undefined ? 0 : ownMsSince(last, stat, nowMs))
-    this.#looks.set(name, { dueMs, atMs: nowMs, stat, allowedMs })
+    const isBlocked = handlerThread !== null && stat?.state !== 'R' && stat?.state !== 'T'
+    const computedMs = stat === null ? 0 : (stat.cpuTicks - (last?.stat ?? stat).cpuTicks) * TICK_MS
+    const allowedMs = Math.max(earlierMs + computedMs, isBlocked ? nowMs - dueMs : 0)
+    this.#looks.set(name, { dueMs, stat, allowedMs })
     return allowedMs
   }
-}
-
-function ownMsSince(last: Look, stat: ProcessStat | null, nowMs: number): number {
-  if (stat?.state === 'T') return 0
-  if (stat?.state !== 'R') return nowMs - last.atMs
-  return (stat.cpuTicks - (last.stat ?? stat).cpuTicks) * TICK_MS
 }

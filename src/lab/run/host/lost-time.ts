@@ -1,7 +1,7 @@
 /** Measures what the stalls of the machine took from a period: their own lab time, and that of the failovers which they caused. */
 import { PROBE_TIMEOUT_MS } from '../../../cluster/health/health-probe.ts'
 import type { Stall } from '../../../report/result.ts'
-import { coveredMs, labMsOf, type Span, STARVED_SHARE, spanOf, stalledMs } from '../../../report/stalls.ts'
+import { coveredMs, labMsOf, type Span, STARVED_SHARE, spanOf, stalledMs, unionOf } from '../../../report/stalls.ts'
 import { effectTimeMs } from '../../expect/effect-time.ts'
 import { firstSuccessNs } from '../../expect/history-queries.ts'
 import type { Run } from '../run.ts'
@@ -32,12 +32,12 @@ export class LostTime {
     // Requests lose time to a failover only until one that began after the stall has succeeded.
     const history = run.history.events()
     const outages = this.failovers.map((span, at) => ({ ...span, toNs: firstSuccessNs(history, (long[at] as Stall).time, span.toNs) }))
-    this.#spans = [...stalls.map(spanOf), ...outages]
+    this.#spans = unionOf([...stalls.map(spanOf), ...outages])
   }
 
   /** Returns how much of a span was lost. */
-  msIn({ fromNs, toNs }: Span): number {
-    return coveredMs(this.#spans, fromNs, toNs)
+  msIn(span: Span): number {
+    return coveredMs(this.#spans, span)
   }
 
   /** Whether enough of a request's time was lost to account for its timeout. */

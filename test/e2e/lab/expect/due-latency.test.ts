@@ -18,6 +18,11 @@ test('two frozen seconds show from when the requests were due, and half of those
   expect(suite.shortfall.reachedRate).toBeCloseTo(100 - suite.shortfall.unsent / 4.5, -1)
 })
 
+const ruled = labOf('load start rate=100/s mix=put:100', 'wait 1s', 'always latency(p90) < 100ms', 'sleep all for=2s', 'wait 4s')
+test('a rule gets that warning too', async () => {
+  expect(codesOf(await ruled())).toContain('omitted-latency')
+})
+
 const claimed = labOf(...FROZEN, 'expect due-latency(p90) < 100ms')
 test('a limit on that figure fails', async () => {
   expect((await claimed()).status).toBe('failed')
