@@ -15,6 +15,7 @@ import { crc32 } from '../../util/io/native-crc32.ts'
 import type { RunClock } from '../../util/io/run-clock.ts'
 import { perComputer } from '../../util/per-computer.ts'
 import type { ClientConnection, ConnectionListener } from '../../workload/client-connection.ts'
+import { ReplyDeadlines } from './reply-deadlines.ts'
 
 export interface ClientEndpointOptions extends ConnectionListener {
   readonly id: EndpointId
@@ -53,12 +54,14 @@ function socketFailureOf(user: string): (error: unknown) => never {
 export class ClientEndpoint implements ClientConnection {
   readonly #core: NodeCore
   readonly #endpoint: UdpEndpoint
+  readonly #deadlines: ReplyDeadlines | null
 
   /** Opens a socket and connects the client. Rejects with EnvironmentFailure if no socket can be opened, or with the error of `connect`. */
   static async open(options: ClientEndpointOptions): Promise<ClientEndpoint> {
     const { id, runId, machine, incarnation = ++incarnations.last } = options
     const core = new NodeCore({ id, runId, incarnation, machine, crc32, durable: false })
     core.recover({ log: EMPTY_STREAM, bulk: EMPTY_STREAM }, false)
+    const deadlines = options.clock?.userCode == null ? null : new ReplyDeadlines(options.clock)
     const opening = UdpEndpoint.open({
       core,
       socket: options.socket,
@@ -69,7 +72,7 @@ export class ClientEndpoint implements ClientConnection {
           if (event.type === PRINT_EVENT) options.onPrint?.(event)
           else options.onEvent?.(event)
         }
-        for (const result of results) options.onResult(result)
+        for (const result of results) options.onResult(deadlines?.end(result) ?? result)
       },
       onFailure: (error) => options.onFailure(error),
     })
@@ -85,15 +88,17 @@ export class ClientEndpoint implements ClientConnection {
       throw error
     }
     endpoint.start()
-    return new ClientEndpoint(core, endpoint)
+    return new ClientEndpoint(core, endpoint, deadlines)
   }
 
-  private constructor(core: NodeCore, endpoint: UdpEndpoint) {
+  private constructor(core: NodeCore, endpoint: UdpEndpoint, deadlines: ReplyDeadlines | null) {
     this.#core = core
+    this.#deadlines = deadlines
     this.#endpoint = endpoint
   }
 
   invoke(operation: Operation): void {
+    this.#deadlines?.begin(operation)
     this.#endpoint.control({ type: 'invoke', operation })
   }
 

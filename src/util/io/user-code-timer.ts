@@ -22,6 +22,8 @@ export interface SlowHandler {
 export class UserCodeTimer {
   /** The host time in handlers so far, without their waits for a processor. */
   ownMs = 0
+  /** Whether the latest step took more of that time than the timer can resolve. */
+  wasLastStepLong = false
   /** Hears of the slow handlers of this thread, and in the lab's thread also of the others. */
   onSlow: (who: string, handler: SlowHandler) => void = () => {}
   readonly #dilated: DilatedClock | null
@@ -51,6 +53,7 @@ export class UserCodeTimer {
     if (elapsedMs > RESOLUTION_MS) this.#read()
     const ms = Math.max(0, elapsedMs - ((this.#reading.waitedMs ?? 0) - (before ?? 0)))
     this.ownMs += ms
+    this.wasLastStepLong = ms > RESOLUTION_MS
     if (ms >= SLOW_MS) this.onSlow(who, { ms: Math.round(ms), isWaitKnown: before !== null })
   }
 

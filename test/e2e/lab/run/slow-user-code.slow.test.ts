@@ -11,6 +11,10 @@ const CLIENT_BLOCKS = readFileSync(join(ROOT, 'test/fixtures/slow-code/client-co
   /pbkdf2Sync\('x'.*\)/,
   'Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 400)',
 )
+const ANSWERS_LATE = CLIENT_BLOCKS.replace(/ +if \(op\.f === 'put'\).*\n/, '').replace(
+  'if (me.op?.id === id)',
+  "if (me.op?.f === 'put') Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1500)\n$&",
+)
 const LOAD = '> load start clients=1 mix=put:100 rate=20/s\n> wait 2s\n> load stop\n> expect acked >= 15'
 
 async function run(args, env = {}) {
@@ -18,19 +22,27 @@ async function run(args, env = {}) {
   cpSync(join(ROOT, 'test/fixtures/slow-code'), cwd, { recursive: true })
   writeFileSync(join(cwd, 'client-blocks.js'), CLIENT_BLOCKS)
   writeFileSync(join(cwd, 'load-client.md'), `---\nmode: ./client-blocks.js\n---\n\`\`\`lab\n${LOAD}\n\`\`\`\n`)
+  writeFileSync(join(cwd, 'late.js'), ANSWERS_LATE)
+  writeFileSync(join(cwd, 'late.md'), '---\nmode: ./late.js\n---\n```lab\n> get a\n> put a 1 timeout=1s\n```\n')
   writeFileSync(join(cwd, 'patient.md'), '---\nmode: ./waits.js\nstrict: true\n---\n```lab\n> put a 1 timeout=60s\n```\n')
   const { exitCode, stdout } = await execa(process.execPath, [COMMAND, 'run', ...args, '--json', '-'], { cwd, env, reject: false })
   return { exitCode, suite: JSON.parse(stdout).suites[0] }
 }
 
-test.for(['timeout.md', 'latency.md', 'throughput.md', 'client.md', 'load-client.md', 'latency.md --real-time', 'client.md --real-time'])(
-  '%s fails',
-  async (args, context) => {
-    const { exitCode, suite } = await run(args.split(' '))
-    skipIfStalled(suite, context)
-    expect(exitCode, JSON.stringify(suite.cases)).toBe(exit.failed)
-  },
-)
+test.for([
+  'timeout.md',
+  'latency.md',
+  'throughput.md',
+  'client.md',
+  'load-client.md',
+  'late.md',
+  'latency.md --real-time',
+  'client.md --real-time',
+])('%s fails', async (args, context) => {
+  const { exitCode, suite } = await run(args.split(' '))
+  skipIfStalled(suite, context)
+  expect(exitCode, JSON.stringify(suite.cases)).toBe(exit.failed)
+})
 
 test('a slow handler gets a warning only where the system does not report waits for a processor', async () => {
   const { exitCode, suite } = await run(['patient.md'], { SPLITBRAIN_PROC: '/missing' })
