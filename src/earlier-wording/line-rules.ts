@@ -16,6 +16,8 @@ export const TRANSCRIPT_PHRASES: readonly PhraseChange[] = [...phrases.transcrip
 
 /** Rewrite rules, newest change first. They are chained: each applies to the result of the previous one. */
 const WORDING_CHANGES: readonly (readonly [now: RegExp, before: string])[] = [
+  // `load stop` did not say how far the load had fallen behind.
+  [/; (?:p99 [\d.]+ ms from when each request was due, )?[\d.]+ of [\d.]+ a second sent(?:, \d+ never)?$/, ''],
   // Dynamo's `converged` and `placement` named no cause.
   [/; cause: [^;]*?(?=;| after \d|$)| in another version(?= \()/g, ''],
   [/(?<=; )no request succeeded$/, 'p50 0.0 ms, p99 0.0 ms'],

@@ -33,7 +33,7 @@ function notesOf(suites: readonly SuiteResult[]): readonly string[] {
     `p50 and p99 cover the served requests, and need ${minSamplesFor(0.5)} and ${minSamplesFor(0.99)} of them.`,
   ]
   for (const suite of suites.filter(({ round }) => round === 1))
-    if (suite.shortfall !== undefined) notes.push(`In ${runName(suite)}, ${describeShortfall(suite.shortfall)}.`)
+    if (suite.shortfall !== undefined) notes.push(`${runName(suite)}: ${describeShortfall(suite.shortfall)}.`)
   if (suites.some(({ earlier }) => earlier !== undefined)) notes.push('The verdict and the figures start at the last reset.')
   if (suites.some(({ round }) => round > 1)) notes.push('Verdict and latency are those of the worst round.')
   if (suites.some(({ configurationChanges }) => configurationChanges !== undefined))

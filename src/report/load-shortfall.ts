@@ -1,5 +1,4 @@
 /** The figures of a load that fell behind its rate. Its plain latencies then leave out most of the waiting. */
-import { plural } from '../util/plural.ts'
 
 /** Two latencies differ much if one is this many times the other, and this much longer. */
 const [MUCH_RATIO, MUCH_MS] = [2, 50]
@@ -19,10 +18,12 @@ export function differsMuch(latencyMs: number | null, dueLatencyMs: number | nul
   return dueLatencyMs !== null && dueLatencyMs >= Math.max(MUCH_RATIO * (latencyMs ?? 0), (latencyMs ?? 0) + MUCH_MS)
 }
 
-export function describeShortfall({ p99Ms, dueP99Ms, unsent, wantedRate, reachedRate }: LoadShortfall): string {
-  const never = unsent === 0 ? '' : `, and never sent ${plural(unsent, 'request')}`
-  const rate = `the load fell behind: it reached ${reachedRate} of ${wantedRate} requests a second${never}`
-  if (dueP99Ms === null) return rate
-  const plain = p99Ms === null ? '' : `, not ${p99Ms.toFixed(1)} ms`
-  return `${rate}. Counted from when each was due, p99 is ${dueP99Ms.toFixed(1)} ms${plain}`
+export function describeShortfall({ dueP99Ms, unsent, wantedRate, reachedRate }: LoadShortfall): string {
+  const due = dueP99Ms === null ? '' : `p99 ${dueP99Ms.toFixed(1)} ms from when each request was due, `
+  return `${due}${reachedRate} of ${wantedRate} a second sent${unsent === 0 ? '' : `, ${unsent} never`}`
+}
+
+export function describeBothLatencies(shortfall: LoadShortfall): string {
+  const plain = shortfall.p99Ms === null ? '' : ` The successful requests alone have a p99 of ${shortfall.p99Ms.toFixed(1)} ms.`
+  return `Requests had to wait: ${describeShortfall(shortfall)}.${plain}`
 }

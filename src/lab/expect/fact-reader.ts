@@ -167,10 +167,13 @@ async function metric({ run }: CommandScope, name: string): Promise<number | nul
 }
 
 function latency({ run, session }: CommandScope, { of, isFromDue }: LatencyFact): FactObservation {
+  const name = `${isFromDue ? 'due-' : ''}latency(${of})`
+  if (isFromDue && run.load.schedule.wasUnlimitedSince(session.mark.ns))
+    return { of: name, value: null, silent: 'no request is ever due at rate=max. Give the load a rate, such as rate=100/s' }
   const waits = waitsSince(run.history.events(), run.load.schedule, session.mark.ns, isFromDue)
   const value = latencyMs(waits, of)
   const silent = `${countOf(waits)} answers are too few to compute this latency; at least ${minSamplesOf(of)} are needed`
-  return { of: `${isFromDue ? 'due-' : ''}latency(${of})`, value, ...(value === null && { silent }) }
+  return { of: name, value, ...(value === null && { silent }) }
 }
 
 function ratio({ session }: CommandScope, { over, under }: Extract<Fact, { kind: 'ratio' }>): FactObservation {

@@ -61,7 +61,7 @@ export function countLoadConflicts(history: EventColumns, baseline: Baseline): n
   return countCompletions(history, baseline, null, (at) => isConflict(at) && !isUserClient(history.clientAt(at) ?? ''))
 }
 
-function isServedAt(history: EventColumns, at: number): boolean {
+export function isServedAt(history: EventColumns, at: number): boolean {
   return isServedBy({ type: history.typeAt(at), error: history.errorAt(at), served: history.isMarkedServedAt(at) })
 }
 

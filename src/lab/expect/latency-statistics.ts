@@ -1,9 +1,11 @@
 /** Computes statistics of the requests' latencies, counted from their sending or from when they were due. */
 import type { EventColumns } from '../../history/event-columns.ts'
+import { isUserClient } from '../../protocol/endpoint-ids.ts'
+import { addToGroup } from '../../util/group-by.ts'
 import { minSamplesFor } from '../../util/percentile.ts'
 import type { Fact, LatencyName } from '../language/command-ast.ts'
 import type { LoadSchedule } from '../run/clients/load-schedule.ts'
-import { scanOperations } from './history-queries.ts'
+import { isServedAt, scanOperations } from './history-queries.ts'
 
 const QUANTILES: Readonly<Record<LatencyName, number | null>> = { mean: null, p50: 0.5, p90: 0.9, p99: 0.99, 'p99.9': 0.999 }
 
@@ -16,14 +18,36 @@ export interface Wait {
   readonly count: number
 }
 
-/** Returns the waits of the successful operations that began at or after `sinceNs`. With `isFromDue`, the unsent ones count too. */
+/** Returns the waits of the operations that began, or were due, at or after `sinceNs`. */
 export function waitsSince(history: EventColumns, schedule: LoadSchedule, sinceNs: number, isFromDue: boolean): Wait[] {
+  if (isFromDue) return [...dueWaitsSince(history, schedule, sinceNs), ...unsentSince(schedule, sinceNs)]
   const waits: Wait[] = []
-  scanOperations(history, sinceNs, null, (at, startNs) => {
-    const fromNs = isFromDue ? schedule.dueNsOf(startNs) : startNs
-    if (fromNs >= sinceNs && history.typeAt(at) === 'ok') waits.push({ fromNs, toNs: history.timeAt(at), count: 1 })
+  scanOperations(history, sinceNs, null, (at, fromNs) => {
+    if (history.typeAt(at) === 'ok') waits.push({ fromNs, toNs: history.timeAt(at), count: 1 })
   })
-  return isFromDue ? [...waits, ...unsentSince(schedule, sinceNs)] : waits
+  return waits
+}
+
+/** An unserved request of a load waits until its client is next served, as if it were repeated. A short timeout would otherwise hide an outage. */
+function dueWaitsSince(history: EventColumns, schedule: LoadSchedule, sinceNs: number): Wait[] {
+  const waits: { fromNs: number; toNs: number; count: number }[] = []
+  const unserved = new Map<string, typeof waits>()
+  scanOperations(history, sinceNs, null, (at, startNs) => {
+    const client = history.clientAt(at) ?? ''
+    const wait = { fromNs: schedule.dueNsOf(startNs), toNs: history.timeAt(at), count: 1 }
+    const isServed = isServedAt(history, at)
+    if (isServed) {
+      for (const earlier of unserved.get(client) ?? []) earlier.toNs = Math.min(earlier.toNs, wait.toNs)
+      unserved.delete(client)
+    }
+    const isUnserved = !isServed && !isUserClient(client)
+    if (wait.fromNs < sinceNs || !(isUnserved || history.typeAt(at) === 'ok')) return
+    waits.push(wait)
+    if (!isUnserved) return
+    wait.toNs = Math.max(wait.toNs, schedule.endOfLoadAtNs(startNs))
+    addToGroup(unserved, client, wait)
+  })
+  return waits
 }
 
 /** The requests of one entry count as if all had been due in the middle of its span. */

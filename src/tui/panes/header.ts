@@ -37,7 +37,7 @@ const LABEL_GAP = '   '
 const SPARKLINE_CELLS = 10
 /** Widths reserved for four-digit figures, so that changing values do not shift the layout. */
 const RATE_CELLS = '9999 ops/s'.length
-const BEHIND_SAMPLES = 4
+const BEHIND_SHOWN_NS = 2e9
 const LATENCY_CELLS = 'p50 9999  p99 9999 ms'.length
 const GAP_CELLS = '  │  '.length
 
@@ -194,8 +194,8 @@ function throughputVariants({ throughput }: Scene, style: Style): readonly Throu
   if (newest === undefined || recent === null) return [{ parts: [], spare: 0 }]
   const last = throughput.slice(-SPARKLINE_CELLS * 2)
   const spark = (values: readonly SparkValue[]): Span => span(`  ${sparkline(values, SPARKLINE_CELLS, style)}`, 'hue0')
-  // The figures of a backlog stay for a few samples, since a load catches up in one.
-  const late = throughput.slice(-BEHIND_SAMPLES).findLast(({ behind }) => behind !== undefined)
+  // The figures of a backlog stay for a while, since a load catches up within one sample.
+  const late = last.findLast(({ behind, atNs }) => behind !== undefined && newest.atNs - atNs < BEHIND_SHOWN_NS)
   const rate = rateSpans(recent, late?.behind?.wantedRate)
   const latency = latencySpans(late ?? newest)
   const growing = latency.length === 0 ? GAP_CELLS + LATENCY_CELLS : Math.max(0, LATENCY_CELLS - rowWidth(latency))

@@ -153,14 +153,11 @@ export async function executeLoad(scope: CommandScope, command: Extract<ParsedCo
 async function stopLoad(scope: CommandScope): Promise<CommandOutcome> {
   const { run } = scope
   const isRealTime = run.load.rate === 0
-  const outcome = ok(loadSummary(await run.load.stop(drainOf(scope))))
+  const summary = loadSummary(await run.load.stop(drainOf(scope)))
   const shortfall = shortfallSince(run, run.load.schedule.lastStartNs)
+  const outcome = ok(shortfall === null ? summary : `${summary}; ${describeShortfall(shortfall)}`)
   const { dilation } = dilationField(run.dilation?.totalsSinceLoadStart)
-  const notes = [
-    ...(shortfall === null ? [] : [describeShortfall(shortfall)]),
-    ...(dilation === undefined || isRealTime ? [] : [`in lab time, which ran at ${dilation.pace} of real time`]),
-  ]
-  return notes.length === 0 ? outcome : { ...outcome, note: notes.join('; ') }
+  return dilation === undefined || isRealTime ? outcome : { ...outcome, note: `in lab time, which ran at ${dilation.pace} of real time` }
 }
 
 function loadSummary({ ok: done, fail: failed, conflicts, info, latency }: LoadReport): string {

@@ -72,7 +72,10 @@ const COMMON_SUBJECTS: readonly (readonly [string, string])[] = [
     'latency(p99)',
     'how long answered operations took since the block began or the last "mark" command, in ms; instead of p99, you can write mean, p50, p90 or p99.9',
   ],
-  ['due-latency(p99)', 'like latency, but counted from when the rate of the load made each request due, so that an outage shows'],
+  [
+    'due-latency(p99)',
+    'like latency, but from when the rate of the load made each request due, and with the failed ones, so that an outage shows',
+  ],
   ['ratio($a,$b)', '$a divided by $b; first save both numbers with the command "let"'],
   ['ribbon', 'the health states since the last "mark" command, in order, as in ribbon = healthy degraded'],
   ['used COMMAND', 'true if the student used COMMAND (for "lab check" blocks)'],

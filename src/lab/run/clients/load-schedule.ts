@@ -1,4 +1,5 @@
 /** Remembers when the requests of a run's loads were due, so that latency can be measured from then, as wrk2 does. */
+import { isServedBy } from '../../../checkers/availability.ts'
 import type { UnsentRequests } from '../../../workload/load/backlog.ts'
 import type { LoadReport } from '../../../workload/types.ts'
 
@@ -23,20 +24,33 @@ export class LoadSchedule {
   readonly #periods: RatePeriod[] = []
   /** The entries of `#unsent` that no success has followed yet. */
   #waiting: Unsent[] = []
-  /** Null until the latest load has reported. */
-  #startNs: number | null = null
+  /** The time of each load, up to its latest report. */
+  readonly #loads: { readonly fromNs: number; toNs: number }[] = []
+  #isNewLoad = true
+  #hasUnserved = false
 
   /** When the latest load began. */
   get lastStartNs(): number {
-    return this.#startNs ?? 0
+    return this.#loads.at(-1)?.fromNs ?? 0
   }
 
   get unsent(): readonly Readonly<Unsent>[] {
     return this.#unsent
   }
 
+  /** Whether some request of a load with a rate was late, unsent or unserved. */
   get hasFallenBehind(): boolean {
-    return this.#dueByStart.size + this.#unsent.length > 0
+    return this.#hasUnserved || this.#dueByStart.size + this.#unsent.length > 0
+  }
+
+  /** Returns the end of the load that ran at this time, or its latest report. */
+  endOfLoadAtNs(ns: number): number {
+    return this.#loads.findLast(({ fromNs }) => fromNs <= ns)?.toNs ?? ns
+  }
+
+  /** Whether a load has run at `rate=max` since this time. Its requests are never due. */
+  wasUnlimitedSince(sinceNs: number): boolean {
+    return this.periodsSince(sinceNs).some(({ rate }) => rate === 0)
   }
 
   /** Returns when the request was due that was sent at this time. */
@@ -50,7 +64,7 @@ export class LoadSchedule {
 
   onLoadStart(): void {
     this.#waiting = []
-    this.#startNs = null
+    this.#isNewLoad = true
   }
 
   onReport({ events, backlog, rate, rateSinceNs, upToNs }: LoadReport): void {
@@ -59,9 +73,13 @@ export class LoadSchedule {
     if (success !== undefined) this.#waiting = []
 
     const period = this.#periods.at(-1)
-    if (this.#startNs !== null && period?.rate === rate) period.toNs = upToNs
+    if (!this.#isNewLoad && period?.rate === rate) period.toNs = upToNs
     else this.#periods.push({ rate, fromNs: rateSinceNs, toNs: upToNs })
-    this.#startNs ??= Math.min(rateSinceNs, events[0]?.time ?? rateSinceNs)
+    const load = this.#loads.at(-1)
+    if (load !== undefined && !this.#isNewLoad) load.toNs = upToNs
+    else this.#loads.push({ fromNs: Math.min(rateSinceNs, events[0]?.time ?? rateSinceNs), toNs: upToNs })
+    this.#isNewLoad = false
+    this.#hasUnserved ||= rate > 0 && events.some((event) => event.type !== 'invoke' && !isServedBy(event))
 
     if (this.#dueByStart.size + this.#unsent.length >= MAX_ENTRIES) return
     for (const { startNs, dueNs } of backlog.late) this.#dueByStart.set(startNs, dueNs)

@@ -1,7 +1,7 @@
 /** Report section with the throughput and latency plots. Observable Plot draws them, and the page's CSS colours them. */
 import { areaY, dot, gridY, lineY, type Markish, plot, rectY, ruleX, ruleY } from '@observablehq/plot'
 import { VIRTUAL_TIME_NOTE } from '../../formats/simulation-phrases.ts'
-import { describeShortfall } from '../../load-shortfall.ts'
+import { describeBothLatencies } from '../../load-shortfall.ts'
 import type { ReportData, ThroughputBucket } from '../../recording/model.ts'
 import { simulationOf } from '../../recording/recorded-simulation.ts'
 import { SvgDocument, svgToHtml } from '../charts/svg-dom.ts'
@@ -21,7 +21,7 @@ export function throughputLatencySection({ pace, story, endNs, clients, result }
     simulationOf({ result, story }) === undefined
       ? EMPTY_HTML
       : html`<p class="note">${VIRTUAL_TIME_NOTE} These plots show only the effects of the load, the faults and the protocol.</p>`
-  const behind = result?.shortfall && html`<p class="note">Note that ${describeShortfall(result.shortfall)}.</p>`
+  const behind = result?.shortfall && html`<p class="note">${describeBothLatencies(result.shortfall)}</p>`
   return html`<section id="load" aria-labelledby="load-title"><h2 id="load-title">Throughput and latency</h2>${note}${behind ?? EMPTY_HTML}
 <figure><figcaption>Operations that ended, per second: <span class="key key-ok">ok</span> <span class="key key-fail">fail, on top of it</span> <span class="key key-info">unknown, on top of both</span></figcaption>
 ${throughput(pace, endNs, marks)}</figure>

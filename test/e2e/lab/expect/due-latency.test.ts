@@ -23,6 +23,24 @@ test('a rule gets that warning too', async () => {
   expect(codesOf(await ruled())).toContain('omitted-latency')
 })
 
+const impatient = labOf(
+  'load start rate=100/s clients=20 timeout=80ms',
+  'wait 1s',
+  'sleep all for=1s',
+  'wait 3s',
+  'load stop',
+  'expect due-latency(p90) > 300ms',
+  'expect unsent-ops = 0',
+)
+test('requests that time out count until their client is served', async () => {
+  expect((await impatient()).status).toBe('passed')
+})
+
+const unlimited = labOf('load start rate=max clients=1', 'wait 200ms', 'load stop', 'expect due-latency(p50) < 1s')
+test('there is no such figure at rate=max', async () => {
+  expect((await unlimited()).status).toBe('unknown')
+})
+
 const claimed = labOf(...FROZEN, 'expect due-latency(p90) < 100ms')
 test('a limit on that figure fails', async () => {
   expect((await claimed()).status).toBe('failed')
