@@ -8,6 +8,7 @@ it.each([
     [
       'ok 9 ok, 0 fail, 0 unknown; p50 1.5 ms, p99 4.0 ms; p99 905.0 ms from when each request was due, 85.5 of 100 a second sent, 12 never',
     ],
+    true,
   ],
   [['ok 0 ok, 0 fail, 3 unknown; p50 0.0 ms, p99 0.0 ms'], ['ok 0 ok, 0 fail, 3 unknown; no request succeeded'], true],
   [['refused: promote takes one node, and n1 n2 is n1 n2'], ['refused: promote takes one node, not 2: n1 n2'], true],
