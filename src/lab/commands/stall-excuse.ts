@@ -113,7 +113,6 @@ function natureOf({ run }: CommandScope, claim: Claim): 'fact' | 'duration' | 'o
     case 'acked':
     case 'unknown':
       return 'operations'
-    case 'failed':
     case 'ribbon':
     case 'metric':
     case 'ratio':
@@ -123,6 +122,7 @@ function natureOf({ run }: CommandScope, claim: Claim): 'fact' | 'duration' | 'o
     case 'local':
     case 'offset':
       return 'state'
+    case 'failed':
     case 'predicted':
     case 'anomaly':
     case 'order':

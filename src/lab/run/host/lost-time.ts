@@ -1,7 +1,7 @@
 /** Measures what the stalls of the machine took from a period: their own lab time, and that of the failovers which they caused. */
 import { PROBE_TIMEOUT_MS } from '../../../cluster/health/health-probe.ts'
 import type { Stall } from '../../../report/result.ts'
-import { coveredMs, labMsOf, type Span, STARVED_SHARE, spanOf, stalledMs, unionOf } from '../../../report/stalls.ts'
+import { coveredMs, labMsOf, SIGNIFICANT_STALL_MS, type Span, STARVED_SHARE, spanOf, stalledMs, unionOf } from '../../../report/stalls.ts'
 import { effectTimeMs } from '../../expect/effect-time.ts'
 import { firstSuccessNs } from '../../expect/history-queries.ts'
 import type { Run } from '../run.ts'
@@ -19,7 +19,7 @@ export class LostTime {
   /** Returns null if no stall, and no failover after one, reaches into the period. */
   static of(run: Run, period: Span): LostTime | null {
     const stalls = run.stalls.since(period.fromNs - effectTimeMs(run) * 1e6)
-    const relevant = stalls.filter((stall) => stall.time >= period.fromNs || outlastsTimeout(run, stall))
+    const relevant = stalls.filter((stall) => stall.time >= period.fromNs || mayCauseFailover(run, stall))
     return relevant.length === 0 ? null : new LostTime(run, relevant, period)
   }
 
@@ -27,8 +27,8 @@ export class LostTime {
     this.longest = stalls.reduce((longest, stall) => (labMsOf(stall) > labMsOf(longest) ? stall : longest))
     this.stalledMs = stalledMs(stalls, fromNs, toNs)
     this.isStarved = run.dilation === null && this.stalledMs * 1e6 >= STARVED_SHARE * (toNs - fromNs)
-    const long = stalls.filter((stall) => outlastsTimeout(run, stall))
-    this.failovers = long.map((stall) => ({ ...spanOf(stall), toNs: stall.time + effectTimeMs(run) * 1e6 }))
+    const long = stalls.filter((stall) => mayCauseFailover(run, stall))
+    this.failovers = long.map((stall) => failoverSpanOf(run, stall))
     // Requests lose time to a failover only until one that began after the stall has succeeded.
     const history = run.history.events()
     const outages = this.failovers.map((span, at) => ({ ...span, toNs: firstSuccessNs(history, (long[at] as Stall).time, span.toNs) }))
@@ -46,6 +46,14 @@ export class LostTime {
   }
 }
 
-function outlastsTimeout({ mode, settings }: Run, stall: Stall): boolean {
-  return labMsOf(stall) >= Math.min(PROBE_TIMEOUT_MS, mode.health.failureTimeoutMs?.(settings) ?? PROBE_TIMEOUT_MS)
+/** A stall must outlast the failure timeout. The slack of the lease often outlasts a short one, so an election must then have followed. */
+function mayCauseFailover(run: Run, stall: Stall): boolean {
+  const { mode, settings, stalls } = run
+  const ms = labMsOf(stall)
+  if (ms < Math.min(PROBE_TIMEOUT_MS, mode.health.failureTimeoutMs?.(settings) ?? PROBE_TIMEOUT_MS)) return false
+  return ms >= SIGNIFICANT_STALL_MS || stalls.hadElectionIn(failoverSpanOf(run, stall))
+}
+
+function failoverSpanOf(run: Run, stall: Stall): Span {
+  return { ...spanOf(stall), toNs: stall.time + effectTimeMs(run) * 1e6 }
 }

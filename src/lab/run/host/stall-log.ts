@@ -3,12 +3,15 @@ import type { LabEvent } from '../../../events/event-types.ts'
 import type { FaultEvent } from '../../../history/event-types.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { Stall } from '../../../report/result.ts'
+import type { Span } from '../../../report/stalls.ts'
 import { typeOfNodeEvent } from '../../session.ts'
 
 const MAX_STALLS = 10_000
 
 export class StallLog {
   readonly #stalls: Stall[] = []
+  /** When each leader but the first was elected. */
+  readonly #electionsNs: number[] = []
   #leader: EndpointId | null = null
   #deposedNs = Number.NEGATIVE_INFINITY
   /** When the faults last allowed no service; infinite while that lasts. */
@@ -19,7 +22,11 @@ export class StallLog {
     const { type, time, which, state, ms, endNs = time } = event
     if (type === 'stall' && typeof ms === 'number') this.#stalls.push(stallOf(event, Number(endNs)))
     if (this.#stalls.length > MAX_STALLS) this.#stalls.shift()
-    if (type === 'node' && typeOfNodeEvent(event) === elected) this.#leader = String(event.node)
+    if (type === 'node' && typeOfNodeEvent(event) === elected) {
+      if (this.#leader !== null) this.#electionsNs.push(time)
+      if (this.#electionsNs.length > MAX_STALLS) this.#electionsNs.shift()
+      this.#leader = String(event.node)
+    }
     if (type === 'health' && which === 'predicted')
       this.#outageEndNs = state === 'unhealthy' ? Number.POSITIVE_INFINITY : Math.min(this.#outageEndNs, time)
   }
@@ -33,6 +40,10 @@ export class StallLog {
   onFault({ time, kind, nodes }: FaultEvent, canLead: (id: EndpointId) => boolean): void {
     const leader = this.#leader
     if (leader !== null && ((kind === 'restart' && nodes.includes(leader)) || !canLead(leader))) this.#deposedNs = time
+  }
+
+  hadElectionIn({ fromNs, toNs }: Span): boolean {
+    return this.#electionsNs.some((ns) => fromNs <= ns && ns <= toNs)
   }
 
   wasLeaderDeposedSince(ns: number): boolean {

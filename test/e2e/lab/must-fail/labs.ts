@@ -23,6 +23,7 @@ const TIMEOUT = [PUT, 'sleep n1', 'put a 2 timeout=100ms', '=unknown timeout']
 const LOSS = [PUT, 'wipe n1 as=amnesiac', 'restart n1', 'get a timeout=20s']
 const EVENTS = [PUT, 'let a = sent(c0)', PUT, 'let b = sent(c0)']
 const LOAD = ['load start clients=2 rate=20/s timeout=500ms', 'expect acked > 0 within 20s']
+const FROZEN_LOAD = [PUT, 'load start clients=1 rate=20/s timeout=20s', 'sleep n1', 'wait 2s', 'wake n1', 'load stop']
 const APPLICATION = {
   front: ['mode: ./service.yaml', 'app: { start: node app.mjs, write: "POST /orders/{id}", read: GET /orders }'],
   needsProcesses: true,
@@ -52,6 +53,8 @@ export const SUBJECTS: Readonly<Record<string, FailingLab>> = {
   sent: { steps: [...EVENTS, `!expect sent(c0) = $a ${SOON}`], reason: /sent\(c0\) = c0:\d/ },
   lamport: { steps: [...EVENTS, 'let t = lamport($a)', `!expect lamport($b) <= $t ${SOON}`], reason: /lamport\(\$b\) = \d/ },
   offset: { front: THREE, steps: ['clock n2 +55s', `!expect offset(n1, n2) < 1s ${SOON}`], reason: /\) = 5\d{4}/ },
+  'due-latency': { steps: [...FROZEN_LOAD, `!expect due-latency(mean) < 50ms ${SOON}`], reason: /due-latency\(mean\) = \d{3}/ },
+  'unsent-ops': { steps: [...FROZEN_LOAD, `!expect unsent-ops = 0 ${SOON}`], reason: /unsent-ops = \d\d/ },
   latency: { steps: ['link c0 | n1 delay=100ms', PUT, `!expect latency(mean) < 100ms ${SOON}`], reason: /\) = \d{3}/ },
   ratio: { steps: [PUT, 'let a = acked', PUT, 'let b = acked', `!expect ratio($b, $a) < 2 ${SOON}`], reason: /\) = 2/ },
   used: { steps: [PUT, '!expect not used put'], reason: /put was used/ },
@@ -179,7 +182,7 @@ export const STALE_PASSES: Readonly<Record<string, FailingLab>> = {
   'a counter': { steps: [...BUSY, 'kill n1', '!expect acked >= 100'], reason: STALE },
   'a counter after a setting': { front: ['mode: jobs'], steps: ['job a', 'set work=5s', '!expect acked > 0'], reason: STALE },
   elections: { steps: [PUT, 'restart n1', PUT, 'kill n1', '!expect elections > 0'], reason: STALE },
-  'a latency': { steps: [...BUSY, 'kill n1', 'wait 6s', '!expect latency(p50) < 2s'], reason: STALE },
+  'a latency': { steps: [...BUSY, 'kill n1', 'wait 6s', '!expect latency(p50) < 20s'], reason: STALE },
   'a limit': { steps: [PUT, 'kill n1', '!expect unserved-ops = 0'], reason: CONSTANT },
   'a rule on a limit': { steps: ['!always unserved-ops = 0', PUT, 'kill n1'], reason: CONSTANT },
   'a verdict': { steps: [PUT, 'get a timeout=20s', '=1', 'kill n1', '!expect available'], reason: CONSTANT },
