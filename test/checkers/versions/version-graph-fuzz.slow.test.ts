@@ -35,9 +35,13 @@ function plainly(graph: VersionGraph): { lost: string[]; undone: string[]; lefto
   const judged = all.filter(({ write, acknowledged }) => acknowledged && last !== undefined && write.end < last.operation.begin)
   const kept = (name: string) => shown.includes(name) || shown.some((one) => isAfter(one, name))
   const deleted = (name: string) => all.some((one) => one.deletes && isAfter(one.name, name))
+  const isOlderBack = (name: string) => shown.some((one) => isAfter(name, one))
+  const undone = judged.filter(({ name, deletes }) => deletes && !kept(name) && isOlderBack(name)).map(({ name }) => name)
+  // If no acknowledged delete is undone, the put is to blame for an older value that is back.
+  const isExcused = (name: string) => deleted(name) && (undone.length > 0 || !isOlderBack(name))
   return {
-    lost: judged.filter(({ name, deletes }) => !deletes && !kept(name) && !deleted(name)).map(({ name }) => name),
-    undone: judged.filter(({ name, deletes }) => deletes && !kept(name) && shown.some((one) => isAfter(name, one))).map(({ name }) => name),
+    lost: judged.filter(({ name, deletes }) => !deletes && !kept(name) && !isExcused(name)).map(({ name }) => name),
+    undone,
     leftovers: shown.filter((name) => graph.versions.get(name)?.deletes === false && shown.some((one) => isAfter(one, name))),
   }
 }
