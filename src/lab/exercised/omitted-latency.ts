@@ -35,6 +35,7 @@ export function warnIfLatencyOmitted({ run, session, line }: CommandScope, expec
   const { claim, text } = expectation
   const { schedule } = run.load
   if (claim.kind !== 'comparison' || claim.fact.kind !== 'latency' || claim.fact.isFromDue || !schedule.hasFallenBehind) return
+  if (schedule.wasUnlimitedSince(session.mark.ns)) return
   const { of } = claim.fact
   const ms = latencyMs(waitsSince(run.history.recorder.written(), schedule, session.mark.ns, true), of)
   const isUpperLimit = holdsForCount(session, expectation, 0)
