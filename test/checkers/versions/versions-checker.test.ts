@@ -205,3 +205,11 @@ describe('an append happens before the read that shows it', () => {
     expect(check(text)).toMatchObject({ verdict: 'invalid', kind: 'nobody' })
   })
 })
+
+test('a doubtful read is unknown if too many unanswered writes may have made its versions', () => {
+  const verdictWith = (appends: number): string => {
+    const unanswered = Array.from({ length: appends }, (_, at) => `c1 append a @ ${at}-`)
+    return losses([...unanswered, 'c2 put A = c2.1 @ 30-35', 'c3 get -> A | a | b | c = c2.1 c1.1 c1.2 @ 40-50'].join('\n')).verdict
+  }
+  expect([verdictWith(2), verdictWith(20)]).toEqual(['invalid', 'unknown'])
+})
