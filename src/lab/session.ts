@@ -144,7 +144,7 @@ export class Session {
     this.mark = { ns, messages, elections: this.elections, faults: this.faults, used: this.mark.used }
   }
 
-  /** Counts faults and elections, and remembers broken rules and doubtful times. `elected` is the event type with which the mode's nodes announce leadership. */
+  /** Counts faults and elections, remembers broken rules, and warns of an unmeasured wait. `elected` is the event type with which the mode's nodes announce leadership. */
   onEvent(event: LabEvent, elected = DEFAULT_LEADER_LABELS.event): void {
     if (event.type === 'fault') this.faults += 1
     if (event.type === 'broken') this.brokenRules.set(String(event.rule), String(event.why))

@@ -6,12 +6,12 @@ import { EXPLAINED, invalid, type Judgement, judgeEach, undecided } from '../jud
 import { type CausalRead, causalReadsOf, readsIn } from './causal-reads.ts'
 import { possibleMakersOf, type VersionGraph, type VersionRead, valueOfVersion } from './version-graph.ts'
 
-/** So many ways to ascribe the unrecorded versions of a key to its unanswered writes are kept. */
+/** The most assignments of a key's unrecorded versions to its unanswered writes that the search keeps. */
 const MAX_ASCRIPTIONS = 256
 
 type Reason = 'nobody' | 'refused' | 'later' | 'circular' | 'other-value'
 
-interface Fault {
+interface Phantom {
   readonly why: Reason
   readonly name: string
 }
@@ -45,22 +45,22 @@ export function phantomsOf(graph: VersionGraph, failedWrites: FailedWrites): Pha
   const ascriptions = new Ascriptions(graph)
   let [count, judgement] = [0, EXPLAINED]
   for (const causal of causalReadsOf(graph)) {
-    const recorded = findRecordedFaults(graph, failedWrites, causal)
-    const faults = recorded.length > 0 ? recorded : ascriptions.narrow(causal)
-    const [fault] = faults
-    if (fault === undefined) continue
+    const recorded = findRecordedPhantoms(graph, failedWrites, causal)
+    const phantoms = recorded.length > 0 ? recorded : ascriptions.narrow(causal)
+    const [phantom] = phantoms
+    if (phantom === undefined) continue
     if (recorded.length === 0 && !ascriptions.isExhaustive) {
-      if (count === 0) judgement = undecided(`${graph.key}: too many unanswered writes may have made the version ${fault.name}`)
+      if (count === 0) judgement = undecided(`${graph.key}: too many unanswered writes may have made the version ${phantom.name}`)
       continue
     }
-    if (count === 0) judgement = explain(graph, failedWrites, causal, fault)
-    count += faults.length
+    if (count === 0) judgement = explain(graph, failedWrites, causal, phantom)
+    count += phantoms.length
   }
   return { count, judgement }
 }
 
-function findRecordedFaults({ versions }: VersionGraph, failedWrites: FailedWrites, { read, deadline, circular }: CausalRead): Fault[] {
-  return read.seen.flatMap((name): Fault[] => {
+function findRecordedPhantoms({ versions }: VersionGraph, failedWrites: FailedWrites, { read, deadline, circular }: CausalRead): Phantom[] {
+  return read.seen.flatMap((name): Phantom[] => {
     const version = versions.get(name)
     if (version === undefined) return failedWrites.has(name) ? [{ why: 'refused', name }] : []
     if (version.write.begin > deadline) return [{ why: 'later', name }]
@@ -83,7 +83,7 @@ class Ascriptions {
   }
 
   /** Keeps those that explain this read too. If none does, it keeps all, and returns what is wrong. */
-  narrow({ read, deadline }: CausalRead): Fault[] {
+  narrow({ read, deadline }: CausalRead): Phantom[] {
     let possible = this.#possible
     const unrecorded = this.#hadEarlierRun ? [] : read.seen.filter((name) => !this.#graph.versions.has(name))
     for (const name of unrecorded) {
@@ -95,9 +95,9 @@ class Ascriptions {
       this.isExhaustive &&= fitting.length <= MAX_ASCRIPTIONS
       possible = fitting.slice(0, MAX_ASCRIPTIONS)
     }
-    const faults = possible.map((ascription) => findWrongValue(read, (name) => this.#valueOf(name, ascription)))
-    if (faults.every(({ length }) => length > 0)) return faults[0] ?? []
-    this.#possible = possible.filter((_, at) => faults[at]?.length === 0)
+    const phantoms = possible.map((ascription) => findWrongValue(read, (name) => this.#valueOf(name, ascription)))
+    if (phantoms.every(({ length }) => length > 0)) return phantoms[0] ?? []
+    this.#possible = possible.filter((_, at) => phantoms[at]?.length === 0)
     return []
   }
 
@@ -127,7 +127,7 @@ function showsValueOf(read: VersionRead, value: unknown): boolean {
 }
 
 /** A read must show the value of each version that it names, and no other. */
-function findWrongValue(read: VersionRead, valueAt: (name: string) => unknown): Fault[] {
+function findWrongValue(read: VersionRead, valueAt: (name: string) => unknown): Phantom[] {
   const shown = valuesShownBy(read)
   if (shown === null) return []
   const [all, unexplained] = [new Set(shown), new Set(shown)]
@@ -142,19 +142,19 @@ function findWrongValue(read: VersionRead, valueAt: (name: string) => unknown): 
   return [{ why: read.seen.length > 0 ? 'other-value' : 'nobody', name: read.seen[0] ?? 'none' }]
 }
 
-function explain(graph: VersionGraph, failedWrites: FailedWrites, causal: CausalRead, { why: reason, name }: Fault): Judgement {
+function explain(graph: VersionGraph, failedWrites: FailedWrites, causal: CausalRead, { why: reason, name }: Phantom): Judgement {
   const write = graph.versions.get(name)?.write ?? failedWrites.get(name)
   const dependsOnOrder = reason === 'later' || reason === 'circular'
   const reads = (dependsOnOrder ? readsIn(causal) : [causal.read]).map(({ operation }) => operation)
   const first = reads.at(-1) as HistoryOperation
   const writer = write === undefined ? name : describeOperation(write)
   const builtOn = reads.length > 1 ? `, which builds on the version ${name}` : ''
-  const sentence = `${describeRead(first)} at ${timeOf(first)}${builtOn}, but ${describeFault(reason, name, writer)}`
+  const sentence = `${describeRead(first)} at ${timeOf(first)}${builtOn}, but ${describePhantom(reason, name, writer)}`
   const { kind, why } = titledViolation('nobody', graph.key, sentence)
   return { ...invalid(why, write === undefined ? reads : [write, ...reads]), kind, key: graph.key }
 }
 
-function describeFault(reason: Reason, name: string, writer: string): string {
+function describePhantom(reason: Reason, name: string, writer: string): string {
   switch (reason) {
     case 'nobody':
       return `this value has the version ${name}, which no client wrote`

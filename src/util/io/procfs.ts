@@ -97,7 +97,7 @@ export function ownUsage(): ProcessUsage | null {
 }
 
 /** Linux reports processor time in ticks of 10 ms (USER_HZ). */
-export const TICK_MS = 10
+export const CPU_TICK_MS = 10
 
 export function usedCpuMs(): number {
   const { user, system } = process.cpuUsage()
@@ -108,7 +108,7 @@ export function usedCpuMs(): number {
 export function cpuMsOf(pid: number): number | null {
   const table = sampledPsTable()
   const stat = table === null ? processStat(pid) : table.get(pid)
-  return stat == null ? null : stat.cpuTicks * TICK_MS
+  return stat == null ? null : stat.cpuTicks * CPU_TICK_MS
 }
 
 /** Bounds the cost of reading a program that forks without end. */
@@ -125,5 +125,5 @@ export function processTreeUsage(root: number): ProcessUsage | null {
     ticks += stat?.cpuTicks ?? 0
     rssKb += residentKb(pid, 'VmRSS', table)
   }
-  return { rssBytes: rssKb * 1024, cpuUs: ticks * TICK_MS * 1000 }
+  return { rssBytes: rssKb * 1024, cpuUs: ticks * CPU_TICK_MS * 1000 }
 }

@@ -22,9 +22,9 @@ export interface SlowHandler {
 export class UserCodeTimer {
   /** The host time in handlers so far, without their waits for a processor. */
   ownMs = 0
-  /** Whether the latest step took more of that time than the timer can resolve. */
+  /** Whether the latest step spent over `RESOLUTION_MS` in handlers. */
   wasLastStepLong = false
-  /** Hears of the slow handlers of this thread, and in the lab's thread also of the others. */
+  /** Called for each slow handler of this thread. In the lab's thread, it is also called for those that nodes and the load report. */
   onSlow: (who: string, handler: SlowHandler) => void = () => {}
   readonly #dilated: DilatedClock | null
   readonly #thread = Number(basename(attempt(() => readlinkSync(procPath('thread-self'))) ?? '')) || UNKNOWN_THREAD

@@ -7,7 +7,7 @@ export const PUNCTUAL_NS = 10e6
 export interface UnsentRequests {
   readonly fromNs: number
   readonly toNs: number
-  /** It need not be whole. */
+  /** The number of requests: the span times the rate, and so possibly a fraction. */
   readonly count: number
 }
 

@@ -2,14 +2,14 @@ import { expect, test, vi } from 'vitest'
 import { HandlerAllowance } from '../../../src/lab/run/host/handler-allowance.ts'
 import { threadStat } from '../../../src/util/io/procfs.ts'
 
-vi.mock('../../../src/util/io/procfs.ts', () => ({ threadStat: vi.fn(), TICK_MS: 10 }))
+vi.mock('../../../src/util/io/procfs.ts', () => ({ threadStat: vi.fn(), CPU_TICK_MS: 10 }))
 
 /** Returns the allowance after each look, 100 ms apart, at a thread whose heartbeat was due 500 ms before the first. */
 function allowances(looks, handlerThread = 7) {
   const allowance = new HandlerAllowance()
   return looks.map(([state, cpuTicks], at) => {
     vi.mocked(threadStat).mockReturnValue(state === null ? null : { state, start: '', cpuTicks })
-    return allowance.look({ name: 'n1', sinceMs: 0 }, { dueMs: 0, cpuMs: null, handlerThread }, 500 + 100 * at)
+    return allowance.sample({ name: 'n1', sinceMs: 0 }, { dueMs: 0, cpuMs: null, handlerThread }, 500 + 100 * at)
   })
 }
 

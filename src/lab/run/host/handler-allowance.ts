@@ -1,9 +1,9 @@
 /** Tells how long a thread has run a user's handlers since its last heartbeat. Lab time does not wait for that. */
 import type { AwaitedProcess } from '../../../drivers/driver.ts'
 import type { Heartbeat } from '../../../util/io/lease-file.ts'
-import { type ProcessStat, TICK_MS, threadStat } from '../../../util/io/procfs.ts'
+import { CPU_TICK_MS, type ProcessStat, threadStat } from '../../../util/io/procfs.ts'
 
-interface Look {
+interface Sample {
   /** Identifies the heartbeat. */
   readonly dueMs: number
   /** Null if the thread was in no handler, or the system does not tell. */
@@ -16,17 +16,17 @@ interface Look {
  * thread that is runnable gets the CPU time that it has used, one that is stopped gets nothing, and one that blocks is not late at all.
  */
 export class HandlerAllowance {
-  readonly #looks = new Map<string, Look>()
+  readonly #samples = new Map<string, Sample>()
 
-  /** Call for each process at each renewal of the lease. */
-  look({ name, pid = process.pid }: AwaitedProcess, { dueMs, handlerThread }: Heartbeat, nowMs: number): number {
-    const last = this.#looks.get(name)
+  /** Returns the process's handler time since its heartbeat, in ms. Call it at each renewal of the lease. */
+  sample({ name, pid = process.pid }: AwaitedProcess, { dueMs, handlerThread }: Heartbeat, nowMs: number): number {
+    const last = this.#samples.get(name)
     const stat = handlerThread === null ? null : threadStat(pid, handlerThread)
     const earlierMs = last?.dueMs === dueMs ? last.allowedMs : 0
     const isBlocked = handlerThread !== null && stat?.state !== 'R' && stat?.state !== 'T'
-    const computedMs = stat === null ? 0 : (stat.cpuTicks - (last?.stat ?? stat).cpuTicks) * TICK_MS
+    const computedMs = stat === null ? 0 : (stat.cpuTicks - (last?.stat ?? stat).cpuTicks) * CPU_TICK_MS
     const allowedMs = Math.max(earlierMs + computedMs, isBlocked ? nowMs - dueMs : 0)
-    this.#looks.set(name, { dueMs, stat, allowedMs })
+    this.#samples.set(name, { dueMs, stat, allowedMs })
     return allowedMs
   }
 }

@@ -64,7 +64,7 @@ function dueMsOf(awaited: AwaitedProcess, heartbeat: Heartbeat | undefined, hand
   const { pid, sinceMs } = awaited
   const dueMs = Math.max(heartbeat?.dueMs ?? 0, sinceMs + GRACE_MS)
   if (heartbeat === undefined) return dueMs
-  const handlerMs = handlers.look(awaited, heartbeat, nowMs)
+  const handlerMs = handlers.sample(awaited, heartbeat, nowMs)
   if (dueMs >= nowMs || pid === undefined || heartbeat.cpuMs === null) return dueMs + handlerMs
   return dueMs + Math.max(handlerMs, (cpuMsOf(pid) ?? 0) - heartbeat.cpuMs)
 }
