@@ -5,6 +5,9 @@ import { connectionKey, readSocketTable, type SocketAddress } from './socket-tab
 import { reset, StreamDirection } from './stream-direction.ts'
 import type { StreamLink } from './stream-link.ts'
 
+/** How often, and at what interval, the relay dials a port again on which a running server does not listen yet. */
+const DIAL_RETRIES = { count: 40, everyMs: 50 }
+
 /** Sees the bytes of a connection at the server's end. */
 export interface ConnectionObserver {
   onSent(bytes: Buffer): void
@@ -24,6 +27,11 @@ export interface ConnectionRoute {
   readonly source: string
   /** Whether to pass on, after the cut, what a caller sent before it closed. Otherwise that caller has given up, and is forgotten. */
   readonly outlivesCaller: boolean
+  /**
+   * Whether to wait for the server to listen, as if the caller's SYN were late. The relay has accepted the call and cannot refuse it any
+   * more, and a peer that retries a refusal may give up after a reset, as ZooKeeper's followers do.
+   */
+  readonly awaitsListener: boolean
   nowMs(): number
   /** Called with the local port of the relay's connection to the server. */
   onDialed(port: number): void
@@ -52,6 +60,7 @@ export class RelayedConnection {
   readonly #acceptedMs: number
   readonly #observers: readonly ConnectionObserver[]
   #server: Socket | null = null
+  #dials = 0
   #isClosed = false
 
   /** Call `update` next. */
@@ -84,7 +93,7 @@ export class RelayedConnection {
     return this.#server === null ? [this.#caller] : [this.#caller, this.#server]
   }
 
-  /** Whether the connection was accepted in a cut, and is still waiting for its end. */
+  /** Whether the connection was accepted, and still waits for the end of a cut or for the server to listen. */
   get isWaiting(): boolean {
     return this.#server === null
   }
@@ -167,22 +176,32 @@ export class RelayedConnection {
   }
 
   #dial(): void {
-    const { forward, nowMs } = this.route
+    const { forward, nowMs, awaitsListener } = this.route
     const server = this.#connect()
-    const onRefused = (): void => forward.recordDrop('connect', 'unmapped', nowMs())
+    const mayRetry = awaitsListener && this.#dials++ < DIAL_RETRIES.count
+    const onRefused = (): void => (mayRetry ? this.#dialLater() : forward.recordDrop('connect', 'unmapped', nowMs()))
     server.once('error', onRefused)
     server.once('connect', () => {
       server.off('error', onRefused)
+      if (mayRetry) this.#readFrom(server)
       forward.recordPassed('connect', 0, this.#acceptedMs, nowMs())
       this.#toServer.writeTo(server)
     })
-    this.#readFrom(server)
+    // The reader passes the socket's error on to the caller.
+    if (!mayRetry) this.#readFrom(server)
+  }
+
+  #dialLater(): void {
+    this.#server = null
+    setTimeout(() => {
+      if (!this.#isClosed) this.update()
+    }, DIAL_RETRIES.everyMs).unref()
   }
 
   /** Forgets a connection of which the server has not learned yet. */
   onCallerLeft(): void {
     if (this.#server !== null || this.route.outlivesCaller || this.#isClosed) return
-    this.route.forward.recordDrop('connect', 'cut', this.route.nowMs())
+    this.route.forward.recordDrop('connect', this.#dials > 0 ? 'unmapped' : 'cut', this.route.nowMs())
     this.close()
   }
 

@@ -435,6 +435,7 @@ export class TcpRelay implements Network {
       server: { host: this.addresses.real(to), port },
       source,
       outlivesCaller: from === UNKNOWN,
+      awaitsListener: this.#members.has(from),
       nowMs: this.#options.nowMs,
       onDialed: (localPort) => this.shortConnections.addRelaySource({ host: source, port: localPort }),
       observe: (observed) => (this.#members.has(from) ? [] : (this.#options.observe?.(to, observed, from === UNKNOWN ? null : from) ?? [])),

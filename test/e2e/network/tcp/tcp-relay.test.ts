@@ -258,6 +258,25 @@ describeOnLinux('the TCP relay', () => {
     await until(() => expect(caller.ending).toBe('ECONNRESET'))
     expect((await counters('c1>n4'))?.dropped).toEqual({ unmapped: 1 })
   })
+
+  it('lets a peer wait for a member that listens a moment later, and resets it if none does', async () => {
+    const { relay, port, dial } = await openRelay()
+    relay.addMember('n4', [port])
+    await relay.openFronts('n4')
+    const route = await relay.route('n1', 'n4')
+    const unserved = dial(route)
+    await until(() => expect(unserved.ending).toBe('ECONNRESET'))
+
+    const early = dial(route)
+    // A client's reset shows that the relay has also tried the call before it.
+    const client = dial(await relay.route('c1', 'n4'))
+    await until(() => expect(client.ending).toBe('ECONNRESET'))
+    const server = createServer().listen(port, relay.addresses.real('n4'))
+    onTestFinished(() => void server.close())
+    const [socket] = await once(server, 'connection')
+    expect(early.ending).toBeFalsy()
+    socket.destroy()
+  })
 })
 
 describeOnLinux('caller identification', () => {
