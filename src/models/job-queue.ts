@@ -5,6 +5,8 @@ import type { SnapshotRow } from './state-machine.ts'
 
 /** The fact in which the answer to `queue` has the number of jobs. */
 export const LENGTH_FACT = 'jobs'
+/** The fact in which that answer has the jobs' ids, separated by spaces. It is missing if they are too many for one message. */
+export const IDS_FACT = 'ids'
 
 export interface QueuedJob {
   readonly id: number

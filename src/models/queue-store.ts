@@ -3,11 +3,12 @@ import { AssertionFailed } from '../protocol/assert.ts'
 import { plural } from '../util/plural.ts'
 import { SortedMap } from '../util/sorted-map.ts'
 import { formatDuration } from '../util/units.ts'
-import { JobQueue, type QueuedJob } from './job-queue.ts'
+import { IDS_FACT, JobQueue, type QueuedJob } from './job-queue.ts'
 import { durationMsOf, formatReceipt, parseReceipt } from './operations.ts'
 import type { SnapshotRow, StateMachine, StoreCommand, StoreResponse } from './state-machine.ts'
 
 const MAX_LISTED_JOBS = 20
+const MAX_REPORTED_IDS = 2_000
 
 export class QueueStore implements StateMachine {
   readonly #queues = new SortedMap<JobQueue>()
@@ -105,7 +106,8 @@ function describeQueue(queue: JobQueue, atMs: number): StoreResponse {
   const more = queue.length - lines.length
   const head = `${plural(queue.length, 'job')}, ${waiting} free to take`
   const value = [head, ...lines, ...(more > 0 ? [`and ${more} more`] : [])].join('\n')
-  return { status: 'ok', value, facts: { atMs, jobs: queue.length, free: waiting } }
+  const ids = queue.length > MAX_REPORTED_IDS ? [] : Array.from(queue.jobs(), ({ id }) => id)
+  return { status: 'ok', value, facts: { atMs, jobs: queue.length, free: waiting, ...(ids.length > 0 && { [IDS_FACT]: ids.join(' ') }) } }
 }
 
 function describeJob(job: QueuedJob, atMs: number): string {

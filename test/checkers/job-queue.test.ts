@@ -91,6 +91,15 @@ test.each([
   expect(broken.witness.length).toBeGreaterThan(0)
 })
 
+test('a listing shows a lost job that a push of unknown outcome hides in the length', () => {
+  const judged = (listing) =>
+    verdict(push(1, 1), { ...push(3, 2), type: 'info' }, { client: 'c0', f: 'queue', value: null, at: 9, facts: { jobs: 1, ...listing } })
+  expect(judged({})).toMatchObject({ verdict: 'valid', notRuledOut: expect.anything() })
+  expect(judged({ ids: '2' }).verdict).toBe('invalid')
+  expect(judged({ ids: '1' }).verdict).toBe('valid')
+  expect(judged({ ids: '1' })).not.toHaveProperty('notRuledOut')
+})
+
 test('an indeterminate done or take does not prove a lost job', () => {
   expect(verdict(push(1, 1), take(3, 'c1', '1.1', 10), done(5, '1.1', 'info'), none(20))).toMatchObject({ verdict: 'valid' })
   const unheard: Told = { client: 'c1', f: 'take', value: '1s', at: 3, type: 'info' }

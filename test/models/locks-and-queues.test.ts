@@ -99,7 +99,7 @@ describe('a queue', () => {
     ask(0, 'c1', 'take', 'jobs', '5s')
     ask(0, 'c2', 'take', 'jobs', '1s')
     const { value, facts } = ask(1_000, 'c0', 'queue', 'jobs')
-    expect(facts).toEqual({ atMs: 1_000, jobs: 30, free: 29 })
+    expect(facts).toEqual({ atMs: 1_000, jobs: 30, free: 29, ids: [...Array.from({ length: 28 }, (_, i) => i + 3), 2, 1].join(' ') })
     expect(value?.split('\n')).toHaveLength(22)
     for (let i = 3; i <= 30; i++) ask(1_000, 'c3', 'done', 'jobs', `${ask(1_000, 'c3', 'take', 'jobs', '1s').facts?.receipt}`)
     expect(ask(1_500, 'c0', 'queue', 'jobs').value?.split('\n')).toEqual([

@@ -21,7 +21,7 @@ import {
   queueHistoryOf,
 } from './job-histories.ts'
 import type { QueueStep } from './job-steps.ts'
-import { describeOverlookedJob, judgeLastEmptyTake, judgeLengths } from './loss-rules.ts'
+import { describeOverlookedJob, judgeLastEmptyTake, judgeLastListing, judgeLengths, lastListing } from './loss-rules.ts'
 import { QueueModel, type QueueState } from './queue-model.ts'
 
 /** Checks one queue of jobs against the model in `queue-model.ts`. Times are those that the queue reported, or bounds for a user's service. */
@@ -59,6 +59,7 @@ function judgeQueue(queue: QueueHistory): Judgement {
     () => judgeEach(queue.jobs, (job) => judgeJob(job, queue)),
     () => judgeLastEmptyTake(queue),
     () => judgeLengths(queue),
+    () => judgeLastListing(queue),
     () => judgeExecution(queue),
   )
   return judgement.verdict === 'valid' ? summarize(queue) : judgement
@@ -101,7 +102,8 @@ function explain(step: QueueStep, { length, free }: QueueState): string {
   return describeOverlookedJob(free.item.job, operation)
 }
 
-function summarize({ jobs, unseenPushes }: QueueHistory): Judgement {
+function summarize(queue: QueueHistory): Judgement {
+  const { jobs, unseenPushes, lengths } = queue
   const count = (holds: (job: Job) => boolean): number => jobs.filter(holds).length
   const put = count(({ pushes }) => pushes.some(isAcknowledged))
   const delivered = count(({ deliveries }) => deliveries.length > 0)
@@ -112,10 +114,11 @@ function summarize({ jobs, unseenPushes }: QueueHistory): Judgement {
   const redelivered = count(({ deliveries }) => deliveries.length > 1)
   const repeated = redelivered === 0 ? '' : `; ${redelivered} redelivered after a timeout`
   const left = count(({ dones }) => dones.length === 0)
+  const isListed = lengths.length > 0 && lastListing(queue) === lengths.at(-1)
   const doubt = `only the length shows the ${plural(left, 'job')} left, and a push of unknown outcome may stand in for a lost one`
   return valid(
     `${plural(put, 'job')} enqueued, ${done} done, none lost${repeated}`,
-    left > 0 && unseenPushes.length > 0 ? doubt : undefined,
+    left > 0 && unseenPushes.length > 0 && !isListed ? doubt : undefined,
   )
 }
 

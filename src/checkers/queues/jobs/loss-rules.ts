@@ -1,7 +1,7 @@
-/** The quick rules for a lost job. The queue's model implies them, but they name the job and decide a history of any length. */
+/** The quick rules for a lost job. The queue's model implies those on takes and lengths, but they name the job and decide a history of any length. */
 
 import type { HistoryOperation } from '../../../history/operation-pairing.ts'
-import { LENGTH_FACT } from '../../../models/job-queue.ts'
+import { IDS_FACT, LENGTH_FACT } from '../../../models/job-queue.ts'
 import { partitionPoint } from '../../../util/binary-search.ts'
 import { plural } from '../../../util/plural.ts'
 import { describeClient } from '../../explain/violation-phrases.ts'
@@ -52,6 +52,22 @@ export function freeMsOf({ deliveries }: Job): number {
 
 export function describeOverlookedJob(job: Job, take: HistoryOperation): string {
   return `${describeJob(job)}, was enqueued and never finished, but ${describeClient(take.invoke)} found no job in the queue`
+}
+
+/** Returns the last answer to `queue` that lists the jobs. An earlier one cannot show more of a job that is lost for good. */
+export function lastListing({ lengths }: QueueHistory): HistoryOperation | undefined {
+  return lengths.findLast(({ completion }) => completion?.facts?.[IDS_FACT] !== undefined)
+}
+
+/** A listing must have each job that was in the queue throughout the request. In a length, a push of unknown outcome can hide a loss. */
+export function judgeLastListing(queue: QueueHistory): Judgement {
+  const look = lastListing(queue)
+  if (look === undefined) return EXPLAINED
+  const listed = new Set(String(look.completion?.facts?.[IDS_FACT]).split(' ').map(Number))
+  const lost = staysOf(queue).find(({ job, from, to }) => from < look.begin && look.end < to && !listed.has(job.id))
+  if (lost === undefined) return EXPLAINED
+  const why = `${describeJob(lost.job)}, was enqueued and not finished, but ${describeClient(look.invoke)} did not find it in the queue`
+  return invalid(why, [...operationsOf(lost), look])
 }
 
 /** No length may be below the number of jobs that were in the queue throughout the request. */
