@@ -54,7 +54,7 @@ export const processCommands: readonly CommandDefinition[] = inGroup('processes'
       effect: 'fault',
       takesTime: true,
       usage: ['powercut S [torn|lose-all]'],
-      help: 'kills nodes and discards a random part of their unsynced data, or with "lose-all" all of it; with "torn", only part of the last write is stored',
+      help: 'kills nodes and discards a random part of their unsynced data, or all of it with "lose-all" and on real servers; with "torn", only part of the last write is stored',
       examples: ['powercut all', 'powercut n1 torn', 'powercut all lose-all'],
       args: [NODES, { kind: 'word', choices: POWER_CUT_LOSSES, optional: true }],
       parse(cursor) {
