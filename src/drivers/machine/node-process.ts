@@ -186,7 +186,7 @@ export class NodeProcess extends SupervisedProcess implements NodeHandle {
     else {
       this.pid = child.pid
       this.target = signalTargetOf(child.pid, 'process')
-      this.#options.watchdog.add(child.pid)
+      this.#options.watchdog.addGroup(child.pid)
     }
     this.#listen(child)
     return child
@@ -216,7 +216,11 @@ export class NodeProcess extends SupervisedProcess implements NodeHandle {
 
   #markDead(): void {
     this.state = 'dead'
-    if (this.pid !== undefined) this.#options.watchdog.remove(this.pid)
+    if (this.pid !== undefined) {
+      // The group has the programs that a user's handler has started.
+      signalTargetOf(this.pid, 'group').killNow()
+      this.#options.watchdog.removeGroup(this.pid)
+    }
     for (const id of [...this.#inspections.keys()]) this.#resolveInspection(id, null)
     this.#options.onGone()
   }
