@@ -2,6 +2,7 @@
 
 import { formatCompletion, formatInvocation } from '../../checkers/explain/verdict-format.ts'
 import type { FaultEvent, HistoryEvent } from '../../history/event-types.ts'
+import { commandsOf } from '../../lab/language/commands/command-table.ts'
 import type { Run } from '../../lab/run/run.ts'
 import { DepartureReader } from '../../lab/sampling/departure-sampler.ts'
 import { isUserClient, PROBE } from '../../protocol/endpoint-ids.ts'
@@ -25,7 +26,6 @@ const OUTAGES: Readonly<Record<string, { readonly kind: 'crash' | 'sleep'; reado
   wipe: { kind: 'crash', text: 'loses its disk' },
   sleep: { kind: 'sleep', text: 'falls asleep' },
 }
-const REPAIRS = ['heal', 'release', 'recover', 'undo', 'honest', 'restart', 'wake']
 
 export class EventLog implements RunObserver {
   readonly #run: RecordedRun
@@ -149,8 +149,9 @@ export class EventLog implements RunObserver {
     }
     const isMarkedOnLine = (kind === 'restart' || kind === 'wake') && nodes.some((id) => this.#absent.has(id) || this.#returned.delete(id))
     if (isMarkedOnLine) return
+    const record = commandsOf(this.#cluster.mode).find(({ name }) => name === kind)
     // `link clear` is the one `link` that names no process.
-    const isRepair = REPAIRS.includes(kind) || (kind === 'link' && nodes.length === 0)
+    const isRepair = record?.effect === 'repair' || (kind === 'link' && nodes.length === 0)
     // A repair is recorded after it has taken effect, but must stand before the messages that it lets through.
     const isPrompt = isRepair && this.#run.nowMs - this.#commandMs < TICK_MS
     this.#add({ kind: isRepair ? 'recover' : 'fault', text, sides }, isPrompt ? this.#commandMs : undefined)

@@ -37,6 +37,8 @@ export type CommandEffect =
 
 export interface CommandTraits {
   readonly effect: CommandEffect
+  /** For a change that stays in force: the commands that end it, the usual one first. A fault that `restart` ends has stopped processes. */
+  readonly endedBy?: readonly string[]
   /** Set if the command starts or stops processes or sends messages, although its effect is one that otherwise takes no time. */
   readonly takesTime?: true
   /** Set if the command may take long on the host while lab time is stopped. */

@@ -1,43 +1,38 @@
 /** Tells which faults are in force, and which of them a command ends. The lab writes that into its events, and `minimise` relies on it. */
+
 import { type CommandParts, commandParts, endpointsOf } from '../language/command-parts.ts'
+import { commandsThatEnd } from '../language/commands/command-table.ts'
 
 export interface ActiveFault {
   readonly id: number
   readonly command: CommandParts
 }
 
-interface Repair {
-  /** The commands of the faults that it ends. */
-  readonly ends: readonly string[]
-  /** Its form that ends all of those faults, and so needs no node's name. */
-  readonly ofAll?: CommandParts
-}
-
-const PROCESS_STOPS = ['kill', 'sleep', 'powercut', 'wipe']
 const MEMBERSHIP_CHANGES = ['join', 'leave']
 const ONE_TIME_DISK_FAULTS = ['flip', 'truncate', 'restore']
 /** Bounds the memory of a session in which `every` injects faults for hours. */
 const MAX_ACTIVE_FAULTS = 1000
 
-export const REPAIRS: Readonly<Record<string, Repair>> = {
-  restart: { ends: PROCESS_STOPS, ofAll: commandParts('restart', { sides: [['dead']] }) },
-  wake: { ends: ['sleep'], ofAll: commandParts('wake', { sides: [['asleep']] }) },
-  heal: { ends: ['partition', 'isolate', 'cut', 'disconnect'], ofAll: commandParts('heal') },
-  release: { ends: ['hold'] },
-  link: { ends: ['link'], ofAll: commandParts('link', { words: ['clear'] }) },
-  disk: { ends: ['disk'], ofAll: commandParts('disk', { sides: [['all']], words: ['ok'] }) },
-  clock: { ends: ['clock'], ofAll: commandParts('clock', { sides: [['all']], words: ['ok'] }) },
-  honest: { ends: ['lie'] },
-  join: { ends: ['leave'] },
-  leave: { ends: ['join'] },
+/** For each repair, its form that ends all of its faults, and so needs no node's name. */
+export const REPAIRS_OF_ALL: Readonly<Record<string, CommandParts>> = {
+  restart: commandParts('restart', { sides: [['dead']] }),
+  wake: commandParts('wake', { sides: [['asleep']] }),
+  heal: commandParts('heal'),
+  link: commandParts('link', { words: ['clear'] }),
+  disk: commandParts('disk', { sides: [['all']], words: ['ok'] }),
+  clock: commandParts('clock', { sides: [['all']], words: ['ok'] }),
 }
 
-export function stopsProcesses({ name }: CommandParts): boolean {
-  return PROCESS_STOPS.includes(name)
+export function isEndedBy(fault: string, repair: string): boolean {
+  return commandsThatEnd(fault).includes(repair)
+}
+
+export function stopsProcesses({ name }: Pick<CommandParts, 'name'>): boolean {
+  return isEndedBy(name, 'restart')
 }
 
 export function cutsLinks({ name }: CommandParts): boolean {
-  return REPAIRS.heal?.ends.includes(name) === true
+  return isEndedBy(name, 'heal')
 }
 
 export function resumesProcesses({ name }: CommandParts): boolean {
@@ -52,7 +47,7 @@ export function changesMembership({ name }: CommandParts): boolean {
 export function isLasting({ name, words: [word = ''], options }: CommandParts): boolean {
   if (name === 'disconnect') return options.as !== 'close'
   if (name === 'disk') return !ONE_TIME_DISK_FAULTS.includes(word)
-  return Object.values(REPAIRS).some(({ ends }) => ends.includes(name))
+  return commandsThatEnd(name).length > 0
 }
 
 /** Returns the ids of the faults that a command ends: those with the same sides, or else those that share an endpoint with it. */
@@ -60,7 +55,7 @@ export function faultsEndedBy(repair: CommandParts, active: readonly ActiveFault
   const idsOf = (faults: readonly ActiveFault[]): number[] => faults.map(({ id }) => id)
   if (repair.name === 'recover') return idsOf(active.filter(({ command }) => !changesMembership(command)))
   if (repair.name === 'undo') return idsOf(active.slice(-1))
-  const ofKind = active.filter(({ command }) => REPAIRS[repair.name]?.ends.includes(command.name))
+  const ofKind = active.filter(({ command }) => isEndedBy(command.name, repair.name))
   const named = endpointsOf(repair)
   if (named.length === 0 || named.includes('all')) return idsOf(ofKind)
   const exact = ofKind.filter(({ command }) => JSON.stringify(command.sides) === JSON.stringify(repair.sides))

@@ -1,6 +1,8 @@
 /** Compares two snapshots of the active faults, and derives the commands that undo a student's changes. */
+
 import type { OpenTransaction } from '../../../history/transaction-numbering.ts'
 import { commandNameOfLine } from '../../../lab/language/command-classification.ts'
+import { isEndedBy } from '../../../lab/run/fault-pairing.ts'
 import { compareIds } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { formatOpsRate } from '../../../util/units.ts'
@@ -144,16 +146,13 @@ function diffLoadRate({ loadRate: before }: FaultState, { loadRate: after }: Fau
   return { words: after === null ? [] : ['changed the rate of the load'], commands: [`load set rate=${formatOpsRate(before)}`] }
 }
 
-const NETWORK_UNDO_COMMANDS: readonly { readonly of: readonly string[]; readonly end: string }[] = [
-  { of: ['partition', 'isolate', 'cut', 'disconnect'], end: 'heal' },
-  { of: ['hold'], end: 'release' },
-  { of: ['link'], end: 'link clear' },
-]
+const NETWORK_REPAIRS = ['heal', 'release', 'link clear']
 
 function diffNetwork(from: FaultState, to: FaultState): Diff {
-  const parts = NETWORK_UNDO_COMMANDS.map(({ of, end }): Diff => {
-    const before = from.network.filter((line) => of.includes(commandNameOfLine(line)))
-    const after = to.network.filter((line) => of.includes(commandNameOfLine(line)))
+  const parts = NETWORK_REPAIRS.map((end): Diff => {
+    const isEnded = (line: string): boolean => isEndedBy(commandNameOfLine(line), commandNameOfLine(end))
+    const before = from.network.filter(isEnded)
+    const after = to.network.filter(isEnded)
     const made = after.filter((line) => !before.includes(line))
     const lifted = before.filter((line) => !after.includes(line))
     const commands = made.length > 0 ? [end, ...before] : lifted

@@ -110,6 +110,7 @@ export const disturbanceCommands: readonly CommandDefinition[] = [
     withTimeLimitOption({
       name: 'clock',
       effect: 'fault',
+      endedBy: ['clock'],
       usage: ['clock S +60s', 'clock S drift=1%', 'clock S ok'],
       help: 'shifts clocks, or makes them run fast or slow; the argument "ok" resets them',
       examples: ['clock n1 +60s', 'clock leader drift=-1%', 'clock all ok'],

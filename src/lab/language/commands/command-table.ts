@@ -7,7 +7,7 @@ import type { CommandDefinition } from './command-definition.ts'
 import { dataCommands, withDataOptions, withOwnTimeout } from './data-syntax.ts'
 import { execCommands, execRefusal } from './exec-syntax.ts'
 import { inspectionCommands } from './inspection-syntax.ts'
-import { lieCommands } from './lie-syntax.ts'
+import { LIE, lieCommands } from './lie-syntax.ts'
 import { membershipCommands, withAlias, withModeMembership } from './membership-syntax.ts'
 import { toCommandDefinition } from './mode-command-syntax.ts'
 import { networkCommands, tcpCommands } from './network-syntax.ts'
@@ -34,6 +34,15 @@ export const COMMANDS: readonly CommandDefinition[] = [
   ...sessionCommands,
   ...SELF_CONTAINED_COMMANDS,
 ]
+
+const ENDING_COMMANDS = new Map<string, readonly string[] | undefined>(
+  [...COMMANDS, ...tcpCommands, LIE].map(({ name, endedBy }) => [name, endedBy]),
+)
+
+/** Returns `endedBy` of a built-in command. */
+export function commandsThatEnd(name: string): readonly string[] {
+  return ENDING_COMMANDS.get(name) ?? []
+}
 
 const DATA_COMMAND_NAMES = new Set(dataCommands.map(({ name }) => name))
 /** The names of commands that a client sends to the cluster. A mode supports only those listed in its `operations`. */

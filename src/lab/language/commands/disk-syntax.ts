@@ -27,6 +27,7 @@ const MAX_PATTERN_LENGTH = 1_024
 export const diskCommand: CommandEntry = {
   name: 'disk',
   effect: 'fault',
+  endedBy: ['disk'],
   usage: [
     'disk S slow=200ms',
     'disk S full',

@@ -10,12 +10,14 @@ import { withTimeLimitOption } from './time-limit-syntax.ts'
 
 const MAX_ARGUMENT_CHARS = 256
 
+/** The part of the record that is the same in every mode. */
+export const LIE = { name: 'lie', effect: 'fault', endedBy: ['honest'] } as const
+
 export function lieCommands({ faults: { lies } = {} }: Mode): CommandDefinition[] {
   if (lies === undefined) return []
   const names = Object.keys(lies.kinds)
   const lie: CommandEntry = {
-    name: 'lie',
-    effect: 'fault',
+    ...LIE,
     takesTime: true,
     usage: ['lie S HOW', 'lie S HOW=ARG'],
     help: 'makes nodes break the protocol, even after a restart, until you type "honest" or "recover"',

@@ -14,6 +14,7 @@ export const membershipCommands: readonly CommandDefinition[] = inGroup('members
   {
     name: 'join',
     effect: 'membership',
+    endedBy: ['leave'],
     usage: ['join N [seed=S]'],
     help: 'starts a node and brings it into the cluster; seed= names the node that it contacts first',
     examples: ['join n6', 'join n6 seed=n1'],
@@ -24,6 +25,7 @@ export const membershipCommands: readonly CommandDefinition[] = inGroup('members
   {
     name: 'leave',
     effect: 'membership',
+    endedBy: ['join'],
     usage: ['leave S [via=S]'],
     help: 'moves the data of a node to others, then removes and stops the node. Waits for an unreachable node, but removes a dead one at once',
     examples: ['leave n2', 'leave n2 via=n3'],

@@ -12,7 +12,7 @@ export const processCommands: readonly CommandDefinition[] = inGroup('processes'
   withTimeLimitOption(
     nodeSetCommand(
       'kill',
-      { effect: 'fault', takesTime: true },
+      { effect: 'fault', endedBy: ['restart'], takesTime: true },
       'kills node processes (SIGKILL), but keeps their data on disk',
       'kill leader',
       'kill n1 n2',
@@ -38,6 +38,7 @@ export const processCommands: readonly CommandDefinition[] = inGroup('processes'
     {
       name: 'sleep',
       effect: 'fault',
+      endedBy: ['wake', 'restart'],
       takesTime: true,
       usage: ['sleep S [for=T]'],
       help: 'freezes nodes (SIGSTOP) until you type "wake", or for a given time',
@@ -52,6 +53,7 @@ export const processCommands: readonly CommandDefinition[] = inGroup('processes'
     {
       name: 'powercut',
       effect: 'fault',
+      endedBy: ['restart'],
       takesTime: true,
       usage: ['powercut S [torn|lose-all]'],
       help: 'kills nodes and discards a random part of their unsynced data, or all of it with "lose-all" and on real servers; with "torn", only part of the last write is stored',
@@ -67,6 +69,7 @@ export const processCommands: readonly CommandDefinition[] = inGroup('processes'
   {
     name: 'wipe',
     effect: 'fault',
+    endedBy: ['restart'],
     takesTime: true,
     isHostWork: true,
     usage: ['wipe S'],

@@ -4,7 +4,7 @@ import { leaderLabelsOf } from '../../../protocol/leader-labels.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { Mode } from '../../../protocol/mode.ts'
 import { type CommandParts, commandParts, endpointsOf, withNames } from '../../language/command-parts.ts'
-import { REPAIRS } from '../../run/fault-pairing.ts'
+import { isEndedBy, REPAIRS_OF_ALL } from '../../run/fault-pairing.ts'
 import { faultsInForce, mapSteps, type Script, type Step } from '../script.ts'
 
 const LEADER_VARIABLES = ['old', 'next', 'third']
@@ -18,10 +18,10 @@ export function hasRoles({ topology }: Mode): boolean {
 /** Writes a repair that ends all faults of its kind in the form without names, such as `heal` or `restart dead`. */
 export function withPlainRepairs(script: Script): Script {
   return mapSteps(script, (step) => {
-    const { ends = [], ofAll } = REPAIRS[step.command.name] ?? {}
+    const ofAll = REPAIRS_OF_ALL[step.command.name]
     if (step.role !== 'repair' || ofAll === undefined) return {}
     const active = faultsInForce(script.steps.slice(0, script.steps.indexOf(step)))
-    const ofKind = active.filter(({ command }) => ends.includes(command.name))
+    const ofKind = active.filter(({ command }) => isEndedBy(command.name, step.command.name))
     const named = endpointsOf(step.command)
     const endsAll = ofKind.every(({ id, command }) => step.ends?.includes(id) && endpointsOf(command).every((name) => named.includes(name)))
     // `restart dead` would leave a paused node as it is.

@@ -1,8 +1,10 @@
 /** Polls for host problems that no fault explains: stalls of the relay's thread, and datagrams dropped by the kernel. */
+
 import type { Cluster } from '../../../cluster/cluster.ts'
 import type { FaultEvent } from '../../../history/event-types.ts'
 import type { Network, NetworkReport } from '../../../network/types.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
+import { isEndedBy, stopsProcesses } from '../fault-pairing.ts'
 import type { EventStream } from '../recording/event-stream.ts'
 import { formatStall, wasContinuedWithin } from './stall-detector.ts'
 
@@ -14,7 +16,6 @@ const STALL_MS = 50
  * s in the largest cluster.
  */
 const DROP_REPORT_DELAY_NS = 20e9
-const PAUSE_ENDING_KINDS: readonly string[] = ['wake', 'kill', 'restart', 'powercut', 'wipe', 'retired']
 
 export interface NodeDrops {
   readonly id: EndpointId
@@ -94,9 +95,13 @@ export function recentlyPausedNodes(faults: readonly FaultEvent[], nowNs: number
     if (kind === 'sleep') for (const id of nodes) paused.add(id)
     else if (nowNs - time < DROP_REPORT_DELAY_NS) continue
     else if (kind === 'recover') paused.clear()
-    else if (PAUSE_ENDING_KINDS.includes(kind)) for (const id of nodes) paused.delete(id)
+    else if (endsPause(kind)) for (const id of nodes) paused.delete(id)
   }
   return paused
+}
+
+function endsPause(name: string): boolean {
+  return isEndedBy('sleep', name) || stopsProcesses({ name }) || name === 'retired'
 }
 
 export function nodeDrops(
