@@ -1,6 +1,8 @@
 /** Finds the passwords, keys and tokens in what a user has written: settings, service files, commands and environment variables. */
+
 import { attempt } from '../../util/attempt.ts'
-import { SHELL_VARIABLE, schemeCredentialsIn } from '../../util/masking/credential-shapes.ts'
+import { LIKELY_NAME } from '../../util/masking/credential-names.ts'
+import { commandPasswordsIn, SHELL_VARIABLE, schemeCredentialsIn } from '../../util/masking/credential-shapes.ts'
 import { percentDecoded } from '../../util/masking/unescaped-text.ts'
 import type { Settings } from '../mode.ts'
 import { membersOf, parseJson } from './json-path.ts'
@@ -8,8 +10,7 @@ import { membersOf, parseJson } from './json-path.ts'
 /** Decides whether a value is secret, from the name of its variable, header, field or option. */
 export type IsCredential = (name: string, value: string) => boolean
 
-export const CREDENTIAL_NAME =
-  /pass|pwd|(?<![a-z])(?:pw|pin|otp|sid)(?![a-z])|secret|token|key|auth(?!or(?!i))|credential|session|cookie|[cx]srf|jwt|nonce|bearer/i
+const CREDENTIAL_NAME = new RegExp(LIKELY_NAME, 'i')
 const QUOTED = String.raw`\\"(.*?)\\"|"((?:[^"\\]|\\.)*)"|'([^']*)'`
 /** A placeholder, or a value that ODBC or JDBC quotes with braces. */
 const BRACED = String.raw`\$?\{[^\s{}"':]+\}`
@@ -116,7 +117,7 @@ function secretsOfText(text: string, isCredential: IsCredential, patterns = IN_T
   const fields = [...ofForm, ...matches.map(([, name, ...values]) => [name, values.find(Boolean)])]
   const written = fields.flatMap(([name = '', value]) => (value && isCredential(name, value) ? [value] : []))
   const decoded = written.map((value) => (isForm ? percentDecoded(value.replaceAll('+', ' ')) : String(parseJson(`"${value}"`) ?? value)))
-  const afterScheme = schemeCredentialsIn(text).map(({ start, end }) => text.slice(start, end))
+  const afterScheme = [...schemeCredentialsIn(text), ...commandPasswordsIn(text)].map(({ start, end }) => text.slice(start, end))
   const afterName = [/authorization: *\w+ +([^\s"']+)/gi, CURL_USER, BARE_USER].flatMap((pattern) => [...text.matchAll(pattern)])
   const ofUrls = (text.match(URL_WITH_USER) ?? []).flatMap(secretsOfUrl)
   const found = [...written, ...decoded, ...afterScheme, ...afterName.map(([, value = '']) => value), ...ofUrls]

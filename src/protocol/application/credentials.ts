@@ -3,19 +3,33 @@
  * `mask`. The programs themselves, and the comparison of a lab's answers, get the real values.
  */
 
-import { schemeCredentialsIn } from '../../util/masking/credential-shapes.ts'
+import { LIKELY_NAME } from '../../util/masking/credential-names.ts'
+import { commandPasswordsIn, schemeCredentialsIn } from '../../util/masking/credential-shapes.ts'
 import { SecretIndex, withMasks } from '../../util/masking/secret-index.ts'
 import type { Mode, Settings } from '../mode.ts'
-import { CREDENTIAL_NAME, loginSecretsOf, secretsIn } from './credential-search.ts'
+import { isCredentialName, loginSecretsOf, secretsIn } from './credential-search.ts'
 import { credentialsInFile, type FileSyntax } from './file-credentials.ts'
 import { isRecord, parseJson, textsIn } from './json-path.ts'
-import { isTokenLike, secretLikePartsOf, tokensIn, type WithheldValue, withheldArguments, withheldVariables } from './withheld-values.ts'
+import {
+  isHarmless,
+  isTokenLike,
+  secretLikePartsOf,
+  tokensIn,
+  type WithheldValue,
+  withheldArguments,
+  withheldVariables,
+} from './withheld-values.ts'
 
 export type Variables = Readonly<Record<string, string | undefined>>
 
-const SECRET_NAME = new RegExp(`${CREDENTIAL_NAME.source}|(?<![a-z])(?:pat|sig|salt)(?![a-z])|signature|webhook`, 'i')
-/** Names that say where a credential is or how it is used. */
+/** Names that say where a credential is or how it is used. They excuse only a harmless value, or a path. */
 const DESCRIBING_NAME = /(?:^|[_-])(?:files?|path|dir|sock|prefix|suffix|mode|type|class|name|header|store|ttl|timeout|length|size|count)$/i
+const PLACE_NAME = /(?:files?|path|dir|sock)$/i
+const PATH = /^[~.]{0,2}\/|^[\w./-]+\.[a-z]{2,4}$/
+const SWITCH = /^(?:true|false|null|none)$/i
+/** What closes the quotes and brackets of a line. */
+const LINE_END = /["'`)\]};, \r]*$/
+const MAX_CLOSERS = 12
 /** The variables of the shell, the desktop and npm that only look like credentials. */
 const SYSTEM_VARIABLE = /^(?:OLD)?PWD$|^(?:XDG|DBUS|DESKTOP|npm_package)_|^SPLITBRAIN_SECRETS$/
 /** In a search path, `/auth:/bin` is no field. */
@@ -51,6 +65,8 @@ export class Credentials {
   readonly index = new SecretIndex()
   /** Maps each command that has a mask to its real text. */
   readonly maskedCommands = new Map<string, string>()
+  /** The `.env` files whose values are not known, each with the reason. */
+  readonly unreadFiles = new Map<string, string>()
   /** The further names that the user has listed, in lower case. */
   readonly #names: readonly string[]
   /** Matches a text that ends in a credential's name, or in a user's name before a password. */
@@ -61,8 +77,8 @@ export class Credentials {
   constructor(inherited: Variables, run?: { readonly mode: Mode; readonly settings: Settings }) {
     this.#isEnabled = run === undefined || run.mode.driver !== undefined
     this.#names = (inherited.SPLITBRAIN_SECRETS ?? '').toLowerCase().match(/[\w.-]+/g) ?? []
-    const names = [SECRET_NAME.source, ...this.#names].join('|')
-    const afterUser = String.raw`(?:://|-u |--user )[^\s:/]{0,80}:$`
+    const names = [LIKELY_NAME, ...this.#names].join('|')
+    const afterUser = String.raw`(?:://|-u |--user )[^\s:/]{0,80}:$|\bauth [^\s]{1,80} $`
     this.#label = new RegExp(String.raw`(?:${names})[\w%\]-]{0,40}(?: is)?[\s\\"':=]{1,8}$|${afterUser}`, 'i')
     if (!this.#isEnabled) return
     this.#search('env', Object.fromEntries(Object.entries(inherited).filter(([name, value = '']) => this.#isSearched(name, value))))
@@ -86,6 +102,14 @@ export class Credentials {
     this.#withhold(withheldVariables(variables))
   }
 
+  /** A program may print such a value without its name, so it is masked wherever it stands. */
+  addFromEnvFile(values: readonly WithheldValue[]): void {
+    for (const { name, value } of values) {
+      this.addFromVariables({ [name]: value })
+      if (!isHarmless(value) || (this.#isCredential(name, value) && !SWITCH.test(value))) this.index.add(value)
+    }
+  }
+
   addFromFile(text: string, syntax: FileSyntax): void {
     this.#add(credentialsInFile(text, syntax))
   }
@@ -101,6 +125,18 @@ export class Credentials {
   mask<Data>(data: Data): Data {
     if (!this.#isEnabled) return data
     return masked(data, (text) => withMasks(text, [...this.index.spansIn(text), ...schemeCredentialsIn(text)])) as Data
+  }
+
+  /** Also masks the rest of each line that has a credential, since a mask beside a password would make the line look safe. */
+  maskFile(text: string): string {
+    const spans = [...this.index.spansIn(text), ...schemeCredentialsIn(text), ...commandPasswordsIn(text)]
+    const extended = spans.map(({ start, end }) => {
+      const lineEnd = text.indexOf('\n', end)
+      const last = lineEnd === -1 ? text.length : lineEnd
+      const closers = LINE_END.exec(text.slice(Math.max(end, last - MAX_CLOSERS), last))?.[0] ?? ''
+      return { start, end: last - closers.length }
+    })
+    return withMasks(text, extended)
   }
 
   /** Returns those of the settings that `mask` changes, with their real values. */
@@ -146,7 +182,9 @@ export class Credentials {
   #isCredential(name: string, value: string): boolean {
     if (this.#isListed(name)) return true
     const words = name.replace(/(?<=[a-z])(?=[A-Z])|\./g, '_')
-    return SECRET_NAME.test(name) && !DESCRIBING_NAME.test(words) && (!/^keys?$/i.test(name) || value.length >= MIN_BARE_KEY_LENGTH)
+    const bare = value.replace(/["']/g, '')
+    const describes = DESCRIBING_NAME.test(words) && (isHarmless(bare) || (PLACE_NAME.test(words) && PATH.test(bare)))
+    return isCredentialName(name) && !describes && (!/^keys?$/i.test(name) || value.length >= MIN_BARE_KEY_LENGTH)
   }
 
   #add(found: readonly string[]): void {

@@ -75,7 +75,7 @@ export function privateKeyLinesIn(text: string): string[] {
   return [...text.matchAll(PRIVATE_KEY)].flatMap(([, body = '']) => body.match(/\S+/g) ?? [])
 }
 
-function isHarmless(value: string): boolean {
+export function isHarmless(value: string): boolean {
   const written = value.replace(PLACEHOLDER, '')
   return written === '' || NUMBER.test(written) || PLAIN_WORD.test(written)
 }

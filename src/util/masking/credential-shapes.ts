@@ -1,4 +1,5 @@
 /** Finds the credentials that nobody has told the lab about, by the words before them. */
+import { CERTAIN_NAME } from './credential-names.ts'
 import type { Span } from './unescaped-text.ts'
 
 /** Only capitals count as a variable's name, since a word such as `$ecret123` is more likely a password. */
@@ -12,9 +13,7 @@ const AFTER_SCHEME = [
 ]
 
 /** The shell's `PWD` holds a path. */
-const PWD = String.raw`pwd(?![\\"':= ]{1,6}/)`
-/** Narrower than the names in a user's own settings, since a log also has words such as `KeyError:` and `session:`. */
-const NAME = `(?:(?<![a-z])pass|password|passwd|passphrase|${PWD}|secret|token|credentials?|(?:api|access|private|secret|signing)[_-]?key)`
+const NAME = String.raw`(?!pwd[\\"':= ]{1,6}/)${CERTAIN_NAME}`
 const UNQUOTED = String.raw`[^\s&"'\\,;()}[\]]`
 /** A closing brace ends an unquoted value, unless the value has opened it, as `{noop}hunter2` does. */
 const VALUE = String.raw`(?:"([^"\\\n]{4,})|'([^'\n]{4,})|(\$?\{${UNQUOTED}{2,}\}${UNQUOTED}*|${UNQUOTED}{4,}))`
@@ -29,6 +28,17 @@ const IN_LOGS = [
 /** A placeholder, a variable or a JSON path only names a secret. */
 const REFERENCE = new RegExp(String.raw`^(?:\$?\{[\w.]+\}|\$\.[\w.]+|${SHELL_VARIABLE.source})$`)
 const NO_SECRET = /^(?:true|false|null|none|undefined|Basic|Bearer|SECRET|PASSWORD)$/i
+
+/** Redis's `AUTH [user] password`, as a line or as a list of texts, and `>password` in a rule of its ACL. */
+const IN_COMMANDS = [
+  /\bAUTH +(?:[^\s\\"'`]+ +)?([^\s\\"'`]+)(?= *(?:$|\\[rn]|["'`]))/gm,
+  /["']AUTH["'], *(?:[^,\n]{1,80}, *)?["']([^"'\n]+)(?=["'] *[\])])/gi,
+  />(?<=\b(?:set)?user \S{1,80} (?:\S{1,200} ){0,20}>)(?![/&>=])([^\s\\"']+)/gim,
+]
+
+export function commandPasswordsIn(text: string): Span[] {
+  return spansOf(text, IN_COMMANDS).filter(({ start }) => text[start] !== '$')
+}
 
 /** Returns what follows `Basic` or `Bearer`. */
 export function schemeCredentialsIn(text: string): Span[] {

@@ -21,6 +21,9 @@ test.each([
   ['shell', 'export PGPASSWORD=hush-hush'],
   ['shell', 'tool --password "hush hush"'],
   ['configuration', 'masterauth hush-hush'],
+  ['configuration', 'user shop on >hush-hush ~*'],
+  ['shell', 'cli AUTH shop hush-hush'],
+  ['program', "send(['AUTH', 'shop', 'hush-hush'])"],
   ['configuration', "CREATE USER a IDENTIFIED BY 'hush-hush';"],
   ['configuration', 'url: amqp://me:hush-hush@db'],
 ])('a %s loses its secret: %s', (syntax, text) => {
