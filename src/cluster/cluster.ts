@@ -313,7 +313,14 @@ export class Cluster extends ReadOnlyCluster {
     this.#broadcastPids()
     if (exit.reason === 'killed') return
     member.lastExit = exit
-    this.#emit({ type: 'exit', time: this.#now(), node: member.id, reason: exit.reason, why: exit.why })
+    this.#emit({
+      type: 'exit',
+      time: this.#now(),
+      node: member.id,
+      reason: exit.reason,
+      why: exit.why,
+      ...(exit.fatal && { fatal: exit.fatal }),
+    })
   }
 
   #broadcastPids(): void {

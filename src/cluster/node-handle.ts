@@ -1,4 +1,5 @@
 /** The interfaces through which the supervisor (`Cluster`) starts and controls the processes of nodes. A driver implements them. */
+import type { FatalLine } from '../protocol/fatal-line.ts'
 import type { Control, EndpointId, MachineEvent, ProcessQuery } from '../protocol/machine.ts'
 import type { ClockFault, DiskFault, HostStatus, WatchedKey } from '../runtime/process/ipc-messages.ts'
 import type { DataFolder } from './data-files.ts'
@@ -25,6 +26,7 @@ export type ClusterEvent =
       readonly reason: 'halted' | 'crashed'
       readonly why: string
       readonly command?: string
+      readonly fatal?: FatalLine
     }
   /** A node's event loop was blocked for `ms`, of which the machine took `labMs` in lab time. */
   | { readonly type: 'stall'; readonly time: number; readonly node: EndpointId; readonly ms: number; readonly labMs: number }

@@ -16,6 +16,7 @@ import type { RunClock } from '../util/io/run-clock.ts'
 import type { Secrets } from '../util/secrets.ts'
 import type { ClientConnection, ConnectionOptions, ProbeConnection, ProbeConnectionOptions } from '../workload/client-connection.ts'
 import type { LoadGenerator, LoadOptions, LoadPlan, OperationSource } from '../workload/types.ts'
+import type { Operator } from './operator.ts'
 
 export interface DriverOptions {
   readonly mode: Mode
@@ -185,6 +186,8 @@ export interface Driver {
    * action: `rejoined n1`.
    */
   repair?(): Promise<readonly string[]>
+  readonly operator?: Operator | undefined
+  readonly alarmingLines?: AlarmingLines | undefined
   /** What the servers' program gave as its version, without secrets. Set once the cluster has started, if the program told it. */
   readonly serverVersion?: string | undefined
   /** The IP addresses of real servers and their helpers. */
@@ -227,4 +230,11 @@ export interface Driver {
   dropInFlight?(id: number): Promise<boolean>
   /** Closes the network and whatever else the driver holds. The nodes have been killed, and the connections closed. */
   close(): Promise<void>
+}
+
+/** The lines of the servers' logs that have words such as `CRITICAL`: their number, and the first, without secrets. */
+export interface AlarmingLines {
+  count: number
+  readonly node: EndpointId
+  readonly first: string
 }

@@ -18,6 +18,8 @@ export interface Answer {
   readonly value?: string | null
   /** Set if `value` is not the user's data but a report in the lab's own words, such as that of `status` or `help`. */
   readonly isReport?: true
+  /** Set if a shell could not start a program. That is a failure of the environment, and not of the system under test. */
+  readonly lacksProgram?: true
   /** The user's data inside `text`: the value that a `cas` found, a program's output, a reason that a user's protocol gave. */
   readonly quotes?: readonly string[]
   /** For a `refused` answer, the line that was probably meant. The prompt suggests it next. */

@@ -33,7 +33,7 @@ import type { LabServices } from './injected-services.ts'
 import type { LabPort } from './lab-interface.ts'
 import type { ParsedCommand } from './language/command-ast.ts'
 import { innermostCommand, typedNameOf } from './language/command-classification.ts'
-import { isFaultOrRepair, isPassive } from './language/command-effect.ts'
+import { hasEffect, isFaultOrRepair, isPassive } from './language/command-effect.ts'
 import { printCommand } from './language/command-parts.ts'
 import { builtInName } from './language/commands/command-table.ts'
 import type { SessionToSave as SavedSession } from './language/lab-file/session-export.ts'
@@ -228,7 +228,13 @@ export class Lab implements LabPort {
     const by = scripted ? { author, scripted } : { author }
     run.credentials.addFromCommand(command.text)
     const request = clientRequestOf(run, command)
-    run.events.emit('command', command.text, { ...by, ...(request && { request }), time: line.startNs })
+    const isOfOperator = run.mode.driver !== undefined && hasEffect(command, 'action', 'membership')
+    run.events.emit('command', command.text, {
+      ...by,
+      ...(isOfOperator && { isOfOperator }),
+      ...(request && { request }),
+      time: line.startNs,
+    })
     run.sceneTracker.noteMentionedKeys(keysMentionedIn(command))
     const key = accessedKeyOf(command)
     if (key !== null) run.sceneTracker.noteAccessedKey(key)

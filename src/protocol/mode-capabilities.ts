@@ -230,6 +230,8 @@ export interface ModeMembership {
 
 /** Which faults differ from those that every mode has. */
 export interface ModeFaults {
+  /** The names of what an operator can do with the command `act`. */
+  readonly actions?: readonly string[]
   /**
    * The faults that cannot work in this mode, each with the reason. A key is a command (`clock`, `powercut`) or an option of `link`
    * (`corrupt`, `dup`). The parser refuses them, and `chaos`, help and completion leave them out.

@@ -50,7 +50,16 @@ export interface AutoFaultOptions {
   readonly victims?: VictimChoice | undefined
   /** How long each fault lasts. It then strikes one node, a leader if one is known, and no other fault joins it. */
   readonly holdMs?: number | undefined
+  /** The time of a failover, from which all drawn durations follow. Default: the mode's timeouts, or a guess. */
+  readonly failoverMs?: number | undefined
+  /** The operator's actions that run meanwhile. Most faults then aim at one. */
+  readonly actions?: readonly string[] | undefined
 }
+
+/** The value of `--actions` for rounds without any. */
+export const NO_ACTIONS = 'none'
+/** The largest `{number}` of an action. */
+export const MAX_ACTION_NUMBER = 999_999
 
 /** What flags or a service file can choose of the rounds of `splitbrain chaos`. Each value holds for all parts of a round. */
 export interface RoundChoices {
@@ -64,11 +73,16 @@ export interface RoundChoices {
   readonly lengthMs?: number | undefined
   /** How long the system takes to react to a silent node. With it, a round has faults that last longer. */
   readonly failoverMs?: number | undefined
+  /** The length of one further fault, for a timeout that is much longer than a failover. */
+  readonly extraFaultMs?: number | undefined
+  /** The only actions to run. */
+  readonly actions?: readonly string[] | undefined
 }
 
 /** Below the least rate, too few requests meet a fault or show a recovery. A round keeps its history in memory, so its length is bounded. */
 export const ROUND_LIMITS = { minRate: 5, maxClients: 64, maxKeys: 10_000, minLengthMs: 2_000, maxLengthMs: 600_000 } as const
 export const FAILOVER_TIME_MS = { min: 100, max: 600_000 } as const
+export const MAX_EXTRA_FAULT_MS = 1_800_000
 
 /** Returns null unless a round can have this rate. A bare number counts per second. */
 export function parseRoundRate(text: string): number | null {

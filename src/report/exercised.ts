@@ -24,6 +24,24 @@ export interface ChaosCoverage {
   readonly failovers?: number
   /** How many faults struck with `victims=each`. */
   readonly turns?: number
+  /** The operator's actions, with a service's `leave` and `join`. */
+  readonly actions?: Readonly<Record<string, ActionCount>>
+}
+
+export interface ActionCount {
+  readonly runs: number
+  readonly successes: number
+  readonly lastError?: string
+}
+
+export function joinActions(a: ChaosCoverage['actions'] = {}, b: ChaosCoverage['actions'] = {}): Record<string, ActionCount> {
+  const join = (x?: ActionCount, y?: ActionCount): ActionCount => ({
+    ...x,
+    ...y,
+    runs: sum(x?.runs, y?.runs),
+    successes: sum(x?.successes, y?.successes),
+  })
+  return Object.fromEntries(Object.keys({ ...a, ...b }).map((name) => [name, join(a[name], b[name])]))
 }
 
 /** Returns the coverage of two labs together. */
@@ -38,6 +56,7 @@ export function joinCoverage(a: ChaosCoverage, b: ChaosCoverage): ChaosCoverage 
     longestMs: joinByKind(Math.max, a.longestMs, b.longestMs),
     failovers: sum(a.failovers, b.failovers),
     turns: sum(a.turns, b.turns),
+    ...((a.actions ?? b.actions) && { actions: joinActions(a.actions, b.actions) }),
   }
 }
 

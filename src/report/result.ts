@@ -78,11 +78,13 @@ export interface Dilation {
   readonly reachedFloor?: true
 }
 
-/** An unplanned node crash (`death`), or health that was worse than the active faults explain (`finding`). */
+/** An unplanned node crash (`death`), a forbidden line in a server's log (`log`), or health that was worse than the active faults explain (`finding`). */
 export interface Incident {
   /** Nanoseconds since the run began. */
   readonly time: number
-  readonly kind: 'death' | 'finding'
+  readonly kind: 'death' | 'log' | 'finding'
+  /** `FatalLine.signature`, if a line of a real server's log names the incident. */
+  readonly signature?: string
   readonly text: string
   /** The lab action that explains the incident. Null if nothing explains it, which makes the suite fail. */
   readonly explained: string | null

@@ -25,6 +25,7 @@ export type WarningCode =
   | 'undecided-seeds'
   | 'unmeasured-wait'
   | 'omitted-latency'
+  | 'action-never-succeeded'
 
 export interface LabWarning {
   readonly code: WarningCode
@@ -38,7 +39,15 @@ export interface LabWarning {
 
 /** Says that a command may have done something else than its author meant. Unlike a warning, it never changes a verdict. */
 export interface LabNote extends Omit<LabWarning, 'code'> {
-  readonly code: 'sleep-number' | 'join-bridges-partition' | 'not-restarted' | 'not-watched' | 'added-waits' | 'rule-broken'
+  readonly code:
+    | 'sleep-number'
+    | 'join-bridges-partition'
+    | 'not-restarted'
+    | 'not-watched'
+    | 'added-waits'
+    | 'rule-broken'
+    | 'alarming-log'
+    | 'unmasked-file'
 }
 
 /** Returns the warnings of one file in the order of their lines, each once. */

@@ -1,10 +1,12 @@
 /** Settles the failover time before the rounds of `splitbrain chaos`, and tells the user how long a round will take. */
+
 import type { Reaction } from '../../lab/chaos-rounds/failover-measurement.ts'
 import { knowsLeaders, type RoundSpec, roundAsGiven } from '../../lab/chaos-rounds/round.ts'
 import { estimatedSeconds } from '../../lab/chaos-rounds/round-lab.ts'
 import { measurementLoad } from '../../lab/chaos-rounds/round-load.ts'
-import { LONG_TURNS_MS, lacksLongFaults, longFaults } from '../../lab/chaos-rounds/round-parts.ts'
+import { LONG_TURNS_MS, lacksLongFaults, longFaults } from '../../lab/chaos-rounds/timed-parts.ts'
 import { optionsFromSettings } from '../../lab/run/options-from-settings.ts'
+import { EnvironmentFailure, NodeDidNotStart } from '../../util/io/environment-errors.ts'
 import { formatDuration } from '../../util/units.ts'
 import { type CliContext, fitToTerminal, printLines, withStopSignal } from '../context.ts'
 import type { ChaosFlags } from '../flags/chaos-flags.ts'
@@ -16,6 +18,7 @@ const REACTIONS: Readonly<Record<Reaction['kind'], string>> = {
   leader: 'another node had taken over',
   service: 'the other nodes served again',
   probe: 'a probe changed its answer',
+  outage: 'the servers had stopped serving',
 }
 
 /** Resolves to the time in milliseconds if it was given by the flag or had to be measured. Throws UsageError for an invalid round. */
@@ -53,7 +56,10 @@ async function measure(spec: RoundSpec, flags: ChaosFlags, print: Print, signal:
   const limit = formatDuration(MEASUREMENT_LIMIT_MS)
   print(`Measuring the failover time: one node is cut off until something reacts, for up to ${limit}.`)
   const load = measurementLoad(roundAsGiven(spec), CLIENT_TIMEOUT_MS)
-  const reaction = await measureFailover(options, load, signal).catch(() => 'failed' as const)
+  const reaction = await measureFailover(options, load, signal).catch((error: unknown) => {
+    if (signal.aborted || error instanceof EnvironmentFailure || error instanceof NodeDidNotStart) return 'failed' as const
+    throw error
+  })
   if (signal.aborted) return 'interrupted'
   if (reaction === 'failed') {
     // The first round meets the same problem, and reports it with its logs and exit code.
@@ -69,5 +75,6 @@ async function measure(spec: RoundSpec, flags: ChaosFlags, print: Print, signal:
   const failoverMs = Math.max(1, Math.ceil(afterMs / 1000)) * 1000
   print(`${(afterMs / 1000).toFixed(1)} s after ${victim} was cut off, ${REACTIONS[kind]}. To skip this step, add to the service file:`)
   print(`  failover-time: ${formatDuration(failoverMs)}`)
+  print('This is its first reaction. If it has a longer timeout too, test that with --extra-fault, or in a hunt with --for.')
   return failoverMs
 }

@@ -3,7 +3,8 @@
 import { randomInt } from 'node:crypto'
 import { availableParallelism } from 'node:os'
 import { DEFAULT_ROUNDS } from '../../lab/chaos-rounds/default-rounds.ts'
-import { hunt } from '../../lab/chaos-rounds/hunt.ts'
+import { extraFaultMsOf, hunt } from '../../lab/chaos-rounds/hunt.ts'
+import { roundAsGiven } from '../../lab/chaos-rounds/round.ts'
 import { writeRounds } from '../../lab/chaos-rounds/round-files.ts'
 import type { SettingChange } from '../../lab/language/command-ast.ts'
 import { whyUnknownCheck } from '../../lab/language/lab-file/added-checks.ts'
@@ -12,7 +13,7 @@ import { labContext } from '../../lab/suites/lab-loader.ts'
 import { UsageError } from '../../lab/usage-error.ts'
 import { isMachineMode, needsMachinesMessage, whyNotSimulated } from '../../protocol/machine-mode.ts'
 import type { Mode } from '../../protocol/mode.ts'
-import type { RoundChoices } from '../../protocol/mode-chaos.ts'
+import { NO_ACTIONS, type RoundChoices } from '../../protocol/mode-chaos.ts'
 import { simulationFlags } from '../../report/formats/simulation-phrases.ts'
 import type { SuiteResult } from '../../report/result.ts'
 import { formatCiSlice } from '../../util/ci-slice.ts'
@@ -52,10 +53,14 @@ export async function chaosCommand(context: CliContext, flags: ChaosFlags): Prom
   if (failoverTime === 'interrupted') return exit.interrupted
   // With the time among its flags, the command that repeats a round does not measure again.
   const roundFlags = { ...flags, ...(failoverTime !== undefined && { failoverTime }) }
+  const flagsOfRound = (one: number): ChaosFlags => {
+    if (flags.for === undefined || flags.extraFault !== undefined) return roundFlags
+    return { ...roundFlags, extraFault: extraFaultMsOf(roundAsGiven({ ...spec, choices: choicesOf(roundFlags) }), one - first) }
+  }
   let written = 0
   const writeBatch = (): string[] => {
     const seeds = Array.from({ length: Math.min(batchSize, length - written) }, () => first + written++)
-    const specs = seeds.map((one) => ({ ...spec, choices: choicesOf(roundFlags), seed: one }))
+    const specs = seeds.map((one) => ({ ...spec, choices: choicesOf(flagsOfRound(one)), seed: one }))
     return writeRounds(specs, baseDir)
   }
   const files = writeBatch()
@@ -81,7 +86,8 @@ export async function chaosCommand(context: CliContext, flags: ChaosFlags): Prom
       recordsFailures: false,
       inOrder: true,
       stopsAtViolation: keepGoing !== true,
-      reproduce: (result) => repeatCommand(roundFlags, result, 1),
+      reproduce: (result) => repeatCommand(flagsOfRound(Number(result.seed)), result, 1),
+      reportsFindings: true,
       testNameOf: (result) => `chaos.round-${Number(result.seed) - first + 1}`,
     },
   )
@@ -95,8 +101,8 @@ function settingsOf(mode: Mode, { set = [], nodes, bin }: ChaosFlags): SettingCh
 }
 
 /** Leaves out what no flag gives, so that the system's own choice stays. */
-function choicesOf({ faults, rate, clients, keys, length, failoverTime }: ChaosFlags): RoundChoices {
-  const choices = { faults, rate, clients, keys, lengthMs: length, failoverMs: failoverTime }
+function choicesOf({ faults, rate, clients, keys, length, failoverTime, extraFault, actions }: ChaosFlags): RoundChoices {
+  const choices = { faults, rate, clients, keys, lengthMs: length, failoverMs: failoverTime, extraFaultMs: extraFault, actions }
   return Object.fromEntries(Object.entries(choices).filter(([, value]) => value !== undefined))
 }
 
@@ -107,7 +113,7 @@ function includesSearch(mode: Mode, flags: ChaosFlags): boolean {
   if (search === false && rounds === 0) throw new UsageError('--rounds 0 and --no-search leave nothing to run. Leave out one of them')
   if (check !== undefined && rounds === 0) throw new UsageError('only rounds run the checks of --check. Leave out --rounds 0')
   if (ofRounds !== undefined && rounds === 0)
-    throw new UsageError(`--${ofRounds === 'failoverTime' ? 'failover-time' : ofRounds} applies only to rounds. Leave out --rounds 0`)
+    throw new UsageError(`--${ofRounds.replace(/[A-Z]/, '-$&').toLowerCase()} applies only to rounds. Leave out --rounds 0`)
   const isAskedFor = search === true || rounds === 0
   if (isAskedFor && !isMachineMode(mode))
     throw new UsageError(`${needsMachinesMessage(mode, 'the search')}. Leave out ${search === true ? '--search' : '--rounds 0'}`)
@@ -164,6 +170,8 @@ function choiceFlags({
   keys,
   length,
   failoverTime,
+  extraFault,
+  actions,
 }: ChaosFlags): Record<string, string | number | undefined> {
   return {
     faults: faults?.join(','),
@@ -173,6 +181,8 @@ function choiceFlags({
     keys,
     length: length === undefined ? undefined : formatDuration(length),
     'failover-time': failoverTime === undefined ? undefined : formatDuration(failoverTime),
+    'extra-fault': extraFault === undefined ? undefined : formatDuration(extraFault),
+    actions: actions?.length === 0 ? NO_ACTIONS : actions?.join(','),
   }
 }
 

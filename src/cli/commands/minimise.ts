@@ -1,29 +1,29 @@
 /** `splitbrain minimise [RUN]`, and the flag `--minimise`: shrinks a failed run to a short lab, shows it, and saves it in the run folder. */
 
-import { realpathSync, rmSync } from 'node:fs'
+import { existsSync, rmSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import { credentialsOfRun } from '../../drivers/run-credentials.ts'
 import { FOLDER_SCHEDULE } from '../../events/saved-steps.ts'
 import { printCommand } from '../../lab/language/command-parts.ts'
+import { distinctViolations, findingKey } from '../../lab/minimise/findings.ts'
 import { type Minimised, minimise } from '../../lab/minimise/minimise.ts'
-import { isInside, labText } from '../../lab/minimise/printing/lab-text.ts'
 import { linesOf } from '../../lab/minimise/printing/script-lines.ts'
 import { type Recording, readRecording } from '../../lab/minimise/recording/recording.ts'
 import type { LabRunner } from '../../lab/minimise/replayer.ts'
-import { bugReport } from '../../lab/minimise/report/bug-report.ts'
 import { findingOf } from '../../lab/minimise/report/finding.ts'
-import { REPORT_FOLDER, reportFolderOf, writeReportFolder } from '../../lab/minimise/report/report-folder.ts'
-import { BUG_REPORT_FILE } from '../../lab/minimise/report/report-text.ts'
-import { runFlagsOf, trialRows } from '../../lab/minimise/report/trial-phrases.ts'
+import { REPORT_FOLDER } from '../../lab/minimise/report/report-folder.ts'
+import { originalLab, shrunkLab } from '../../lab/minimise/report/reported-lab.ts'
+import { type WrittenReport, writeReport } from '../../lab/minimise/report/write-report.ts'
 import type { TriedLab } from '../../lab/minimise/trials.ts'
+import { isLogged, type Violation } from '../../lab/minimise/violation.ts'
 import { baseOfRun, isFindingFolder, makeReplayBase } from '../../lab/run/recording/run-folder.ts'
 import { noteProjectOfShrunkLab, SHRUNK_LAB_FILE } from '../../lab/suites/lab-folder.ts'
 import { UsageError } from '../../lab/usage-error.ts'
 import { isMachineMode } from '../../protocol/machine-mode.ts'
 import { exitOfRun, exitOfSuite } from '../../report/exit-codes.ts'
 import { formatReportDuration } from '../../report/formats/reporter-phrases.ts'
-import type { RunResult, SuiteResult } from '../../report/result.ts'
+import type { RunResult } from '../../report/result.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { exit } from '../../util/exit-code-table.ts'
 import { commandHint, shellQuote } from '../../util/io/command-hint.ts'
@@ -43,10 +43,14 @@ const MINUTE_MS = 60_000
 /** Only the first failing candidate of a batch counts, so further threads would cost memory and save little. */
 const JOBS = Math.min(8, availableParallelism())
 const NO_VIOLATION = 'no check was violated, and no process crashed'
+const NO_REPLAYS = 'none yet, so it was seen once'
 const EARLY_ENDS = { 'time-limit': '; stopped at the time limit', interrupt: '; interrupted', 'start-failure': '; stopped', none: '' }
 
 interface MinimiseRequest {
   readonly folder: string
+  /** The finding to shrink, if the run has several. */
+  readonly violation?: Violation | undefined
+  onInterrupt?(): void
   readonly limitMs?: number | undefined
   readonly patience?: number
   readonly realTime?: boolean | undefined
@@ -56,11 +60,11 @@ export async function minimiseCommand(context: CliContext, run: string, limitMs:
   return minimiseRun(context, { folder: await context.modules.findRun(run), limitMs })
 }
 
-/** Shrinks the first failure of `run` or `chaos`. Their verdict stands, so an error is only printed. */
+/** Shrinks the first failure of `run`, or each distinct finding of `chaos`. Their verdict stands, so an error is only printed. */
 export async function minimiseAfterRun(
   context: CliContext,
   run: RunResult,
-  failed: SuiteResult | undefined,
+  failed: readonly { readonly folder: string | null; readonly violation?: Violation }[],
   flags: RunFlags,
 ): Promise<void> {
   if (exitOfRun(run) !== exit.failed) return
@@ -68,33 +72,68 @@ export async function minimiseAfterRun(
   const onlySearchFailed = run.suites.every((suite) => suite.search !== undefined || exitOfSuite(suite) !== exit.failed)
   if (onlySearchFailed)
     return printLine(context.stdout, 'no lab is written, since no round failed. The search shrinks its own finding, to a schedule')
-  if (failed?.folder == null) return printLine(context.stdout, `nothing to shrink: ${NO_VIOLATION}`)
-  const request = { folder: failed.folder, limitMs: flags.minimiseTime, patience: flags.patience, realTime: flags.realTime }
-  await minimiseRun(context, request).catch((error: unknown) => printLine(context.stderr, `splitbrain: ${messageOf(error)}`))
+  if (failed.length === 0) return printLine(context.stdout, `nothing to shrink: ${NO_VIOLATION}`)
+  let isInterrupted = false
+  const onInterrupt = (): void => {
+    isInterrupted = true
+  }
+  for (const { folder, violation } of failed) {
+    if (folder === null || isInterrupted) continue
+    const request = { folder, violation, limitMs: flags.minimiseTime, patience: flags.patience, realTime: flags.realTime, onInterrupt }
+    await minimiseRun(context, request).catch((error: unknown) => printLine(context.stderr, `splitbrain: ${messageOf(error)}`))
+  }
+}
+
+/** Writes the bug report of a run as it happened, and resolves to its path. */
+export async function reportOriginal(context: CliContext, request: MinimiseRequest): Promise<string> {
+  return (await writeOriginalReport(context, request, await shrinkableRecording(request), NO_REPLAYS)).file
+}
+
+function writeOriginalReport({ env }: CliContext, request: MinimiseRequest, recording: Recording, replays: string): Promise<WrittenReport> {
+  const { folder, violation: wanted } = request
+  const { violations, result } = recording
+  // The report quotes a verdict, and some of the violations are of only a part of the history.
+  const texts = wanted === undefined ? (result?.checks ?? []).map(({ why }) => why) : [wanted.why]
+  const violation = violations.find(({ why }) => texts.includes(why)) ?? (violations[0] as Violation)
+  return writeReport(folder, recording, originalLab(recording, folder, violation, replays), env)
 }
 
 /** Returns 0 if it has written a lab, and the code of `unknown` if the failure did not come back. */
 async function minimiseRun(context: CliContext, request: MinimiseRequest): Promise<number> {
   const { folder } = request
-  const recording = await shrinkableRecording(folder)
+  const recording = await shrinkableRecording(request)
   checkWritable([join(folder, SHRUNK_LAB_FILE)])
+  // The report of an earlier shrinking is the better one.
+  const wasShrunk = existsSync(join(folder, SHRUNK_LAB_FILE))
+  if (!wasShrunk) await writeOriginalReport(context, request, recording, NO_REPLAYS)
   const scratch = makeReplayBase(baseOfRun(folder) ?? process.cwd())
   try {
     const startedMs = performance.now()
     const result = await shrinkWithProgress(context, request, recording, scratch)
     const effort = `${plural(result.tally.started, 'replay')} in ${formatReportDuration(performance.now() - startedMs)}`
     const { lab, tally } = result
+    if (result.stoppedBy === 'interrupt') request.onInterrupt?.()
     if (lab !== null) await saveAndShow(context, folder, recording, lab, `${effort}${EARLY_ENDS[result.stoppedBy ?? 'none']}`)
     if (tally.startFailure !== null)
       throw new EnvironmentFailure(`a replay did not start, so the shrinking has stopped: ${tally.startFailure}`)
-    if (lab === null) printLine(context.stdout, credentialsOfRun(context.env, recording).mask(whyNoLab(result, effort)))
-    return lab === null ? exit.unknown : exit.passed
+    if (lab !== null) return exit.passed
+    printLine(context.stdout, credentialsOfRun(context.env, recording).mask(whyNoLab(result, effort)))
+    if (wasShrunk) return exit.unknown
+    const missed = `it came back in 0 of ${plural(tally.started, 'replay')}, most of them of parts of this lab; ${tally.whole} ran to their end`
+    const report = await writeOriginalReport(
+      context,
+      request,
+      recording,
+      result.hasComeBack ? 'it came back, also without the deliberate bug' : missed,
+    )
+    printLine(context.stdout, `The report of the original run is ${describeReport(report)}`)
+    return exit.unknown
   } finally {
     rmSync(scratch, { recursive: true, force: true })
   }
 }
 
-async function shrinkableRecording(folder: string): Promise<Recording> {
+async function shrinkableRecording({ folder, violation }: MinimiseRequest): Promise<Recording> {
   if (isFindingFolder(folder))
     throw new UsageError(
       `${displayPath(folder)} is a finding of the simulator, which cannot become a lab. Its ${FOLDER_SCHEDULE} is already a test`,
@@ -102,7 +141,11 @@ async function shrinkableRecording(folder: string): Promise<Recording> {
   const recording = await readRecording(folder)
   if (recording.violations.length === 0)
     throw new UsageError(`nothing to shrink in ${displayPath(folder)}: ${NO_VIOLATION}. In a session, type "check" before you quit`)
-  return recording
+  // A server's crash is a finding of its own, and so is each other assertion. Violations of checks may stand in for each other.
+  const sought = violation ?? distinctViolations(recording.violations).find(isLogged)
+  const isSought = (one: Violation): boolean =>
+    sought !== undefined && isLogged(sought) ? one.check === sought.check && findingKey(one) === findingKey(sought) : !isLogged(one)
+  return { ...recording, violations: recording.violations.filter(isSought) }
 }
 
 function shrinkWithProgress(baseContext: CliContext, request: MinimiseRequest, recording: Recording, scratch: string): Promise<Minimised> {
@@ -114,7 +157,7 @@ function shrinkWithProgress(baseContext: CliContext, request: MinimiseRequest, r
   return withStopSignal(context, (signal) =>
     minimise({
       recording,
-      run: labRunner(context, scratch, request),
+      run: labRunner(context, scratch, request, recording),
       limitMs,
       jobs: JOBS,
       signal,
@@ -130,10 +173,15 @@ function defaultLimitMs({ mode, steps }: Recording): number {
   return Math.max(DEFAULT_LIMIT_MS.real, Math.ceil((RUN_LENGTHS * runMs) / MINUTE_MS) * MINUTE_MS)
 }
 
-function labRunner({ modules }: CliContext, baseDir: string, { patience = 1, realTime }: MinimiseRequest): LabRunner {
+function labRunner(
+  { modules }: CliContext,
+  baseDir: string,
+  { patience = 1, realTime }: MinimiseRequest,
+  { labDir }: Recording,
+): LabRunner {
   const once = { paths: ['-'], tags: [], jobs: 1, repeat: 1, untilFail: false, bail: false, seed: null, update: false }
   return async (text, timing, signal) => {
-    const request = { ...once, stdin: text, baseDir, patience, realTime, ...(timing !== null && { simulated: true, timing }) }
+    const request = { ...once, stdin: text, labDir, baseDir, patience, realTime, ...(timing !== null && { simulated: true, timing }) }
     const [suite] = (await modules.runLabs(request, () => {}, signal)).suites
     // The search and the bug report read the folders of failed replays again.
     if (suite?.folder != null && exitOfSuite(suite) !== exit.failed) rmSync(suite.folder, { recursive: true, force: true })
@@ -150,29 +198,22 @@ function whyNoLab({ hasComeBack, tally, stoppedBy }: Minimised, effort: string):
 }
 
 async function saveAndShow(context: CliContext, folder: string, recording: Recording, lab: TriedLab, effort: string): Promise<void> {
-  const { script } = lab.failing
-  const finding = findingOf(lab.example)
-  const project = projectOf(folder, recording)
-  const text = labText(script, recording, { check: finding.check, project }) ?? ''
+  const reported = shrunkLab(lab)
+  const { script } = reported
+  const finding = findingOf(reported)
   const labFile = join(folder, SHRUNK_LAB_FILE)
-  const reportFile = join(folder, BUG_REPORT_FILE)
+  const report = await writeReport(folder, recording, reported, context.env)
+  const { labText: text, project } = report
   writeOutput(labFile, text)
   noteProjectOfShrunkLab(folder, project)
-  const input = { recording, lab, labText: text, project, inherited: context.env }
-  const attached = reportFolderOf(input, finding.check)
-  if (attached !== null) writeReportFolder(join(folder, REPORT_FOLDER), attached)
-  writeOutput(reportFile, await bugReport(input, finding, attached))
 
   const faults = plural(recording.steps.filter(({ role }) => role === 'fault').length, 'fault')
   const commands = plural(linesOf(script, recording)?.length ?? 0, 'command')
   const rows = [
     ['breaks', `${finding.check}: ${finding.why}`],
-    ...trialRows(lab),
-    ['again', commandHint(`splitbrain run ${shellQuote(displayPath(labFile))}`) + runFlagsOf(lab)],
-    [
-      'to share',
-      `${displayPath(reportFile)}${attached === null ? '' : `, and the folder ${REPORT_FOLDER} beside it. Read them for secrets first`}`,
-    ],
+    ...reported.trials,
+    ['again', commandHint(`splitbrain run ${shellQuote(displayPath(labFile))}`) + reported.flags],
+    ['to share', describeReport(report)],
   ]
   const summary = `${plural(recording.operationCount, 'request')} and ${faults} became ${commands} (${effort})`
   const lines = ['', text.trimEnd(), '', summary, ...rows.map(([name = '', value]) => `  ${name.padEnd(11)}${value}`)]
@@ -181,10 +222,7 @@ async function saveAndShow(context: CliContext, folder: string, recording: Recor
   printLines(context.stdout, credentials.mask(lines.join('\n')).split('\n'))
 }
 
-/** Returns the folder to which the lab's paths are relative: that of the runs if it holds the user's files, and else the current one. */
-function projectOf(runFolder: string, { mode, settings }: Recording): string {
-  const base = baseOfRun(realpathSync(runFolder))
-  const paths = mode.settings.flatMap(({ name, isPath, defaultValue }) => (isPath && settings[name] !== defaultValue ? settings[name] : []))
-  const files = [mode.source?.path, ...paths].filter((path) => path !== undefined)
-  return base !== null && files.some((path) => isInside(base, path)) ? base : process.cwd()
+function describeReport({ file, hasFolder, isMasked }: WrittenReport): string {
+  const folder = hasFolder ? `, and the folder ${REPORT_FOLDER} beside it. Read them for secrets first` : ''
+  return `${displayPath(file)}${folder}${isMasked ? '. Some lines are masked, and the folder may not run without them' : ''}`
 }

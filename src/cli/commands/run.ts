@@ -32,10 +32,12 @@ import { readAll } from '../input-lines.ts'
 import { checkWritable, writeOutputOrPrint } from '../output/output-files.ts'
 import { ProgressLine } from '../output/progress-line.ts'
 import { ReportPageWriter } from '../output/report-page-writer.ts'
+import { FindingReports } from './finding-reports.ts'
 import { formatLabList } from './list-labs.ts'
 
 export interface RunCommandOptions
   extends Pick<RunLabsRequest, 'stopsAtViolation' | 'reproduce' | 'recordsFailures' | 'testNameOf' | 'inOrder'> {
+  readonly reportsFindings?: true
   /** A suite that runs before the labs, and prints its own lines. With it, there may be no labs. */
   readonly firstSuite?: ((output: SuiteOutput, signal: AbortSignal) => Promise<SuiteResult>) | undefined
   /** Runs further labs after those of `paths`, whose result it gets. Of all these labs, only one that does not pass gets a page. */
@@ -53,10 +55,11 @@ export async function runCommand(
   baseContext: CliContext,
   paths: readonly string[],
   flags: RunFlags,
-  { firstSuite, runFurther, ...options }: RunCommandOptions = {},
+  { firstSuite, runFurther, reportsFindings, ...options }: RunCommandOptions = {},
 ): Promise<number> {
   const progress = new ProgressLine(baseContext, flags.json === '-' || flags.junit === '-')
   const { context } = progress
+  const findings = reportsFindings && new FindingReports(context)
   const shrinkable: SuiteResult[] = []
   const onUnmasked = (result: SuiteResult): void => void (isShrinkable(result) && shrinkable.push(result))
   const request = { ...(await toRequest(context, paths, flags)), ...options, onUnmasked }
@@ -79,6 +82,7 @@ export async function runCommand(
     if (event.type !== 'suite-end') return
     if (runFurther === undefined || exitOfSuite(event.result) !== exit.passed) pages?.add(event.result)
     else pages?.skip(event.result)
+    findings?.add(event.result)
   }
   const runLabs = async (signal: AbortSignal): Promise<RunResult> => {
     const runPaths = (some: readonly string[]): Promise<RunResult> => context.modules.runLabs({ ...request, paths: some }, onEvent, signal)
@@ -98,6 +102,7 @@ export async function runCommand(
   const run = await withStopSignal(context, runAll).finally(() => progress.end())
   // Finding no labs is an error, except with `--shard`: there may be fewer labs than CI machines.
   if (run.suites.length === 0 && flags.shard === undefined) throw new UsageError(noLabsMessage(request))
+  if (findings !== undefined) print(await findings.lines())
   print(
     run.suites.length === 0
       ? ['nothing to run: the part that --shard selects contains no labs']
@@ -108,7 +113,12 @@ export async function runCommand(
   const pagesCode = pages === null ? 0 : await finishPages(context, run, pages)
   if (context.workflow !== undefined) reportToGithub(context, context.workflow[stream], run)
   if (flags.minimise === true && !run.suites.some(({ cut }) => cut === 'interrupted'))
-    await (await import('./minimise.ts')).minimiseAfterRun({ ...baseContext, stdout: baseContext[stream] }, run, shrinkable[0], flags)
+    await (await import('./minimise.ts')).minimiseAfterRun(
+      { ...baseContext, stdout: baseContext[stream] },
+      run,
+      findings?.headings.length ? findings.headings : shrinkable.slice(0, 1),
+      flags,
+    )
   return combineExitCodes([exitOfRun(run), pagesCode, reportsCode])
 }
 

@@ -1,7 +1,15 @@
 /** Flags of `splitbrain chaos`. */
 import { Command, InvalidArgumentError } from 'commander'
 import { DEFAULT_ROUNDS } from '../../lab/chaos-rounds/default-rounds.ts'
-import { FAILOVER_TIME_MS, FAULT_KINDS, type FaultKind, parseRoundRate, ROUND_LIMITS } from '../../protocol/mode-chaos.ts'
+import {
+  FAILOVER_TIME_MS,
+  FAULT_KINDS,
+  type FaultKind,
+  MAX_EXTRA_FAULT_MS,
+  NO_ACTIONS,
+  parseRoundRate,
+  ROUND_LIMITS,
+} from '../../protocol/mode-chaos.ts'
 import { formatDuration, parseDuration } from '../../util/units.ts'
 import { integerParser, parseJobCount, parseNodeCount, parseSeedFlag } from './number-parsers.ts'
 import { addRunFlags, collect, type RunFlags } from './run-flags.ts'
@@ -25,7 +33,18 @@ const OF_RUN = [
 ] as const
 
 /** The flags that say how rounds are played. The search cannot follow them, so with one of them it runs only on request. */
-export const ROUND_FLAGS = ['for', 'faults', 'survives', 'rate', 'clients', 'keys', 'length', 'failoverTime'] as const
+export const ROUND_FLAGS = [
+  'for',
+  'faults',
+  'survives',
+  'rate',
+  'clients',
+  'keys',
+  'length',
+  'failoverTime',
+  'extraFault',
+  'actions',
+] as const
 
 const MAX_ROUNDS = 1000
 const HUNT_MS = { min: 1_000, max: 24 * 3_600_000 }
@@ -45,6 +64,8 @@ export interface ChaosFlags extends Pick<RunFlags, (typeof OF_RUN)[number] | 'mo
   readonly keys?: number
   readonly length?: number
   readonly failoverTime?: number
+  readonly extraFault?: number | undefined
+  readonly actions?: readonly string[]
 }
 
 export function addChaosFlags(command: Command): void {
@@ -73,6 +94,14 @@ export function addChaosFlags(command: Command): void {
       '--failover-time <duration>',
       "the system's time to react to a silent node; a service's is measured by default",
       durationParser(FAILOVER_TIME_MS.min, FAILOVER_TIME_MS.max),
+    )
+    .option(
+      '--extra-fault <duration>',
+      'add one fault of this length to each round',
+      durationParser(FAILOVER_TIME_MS.min, MAX_EXTRA_FAULT_MS),
+    )
+    .option('--actions <names>', `run only these actions of the service file, or ${NO_ACTIONS}`, (text) =>
+      text === NO_ACTIONS ? [] : text.split(',').map((name) => name.trim()),
     )
     .option('--search', 'search in the simulator first, also with --rounds')
     .option('--no-search', 'play only the rounds')

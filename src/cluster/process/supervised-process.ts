@@ -1,4 +1,5 @@
 /** The life cycle of one incarnation of a node, which is the same for every driver: its state, kill, pause, resume and exit. */
+import type { FatalLine } from '../../protocol/fatal-line.ts'
 import { deferred } from '../../util/deferred.ts'
 import { type ProcessUsage, processTreeUsage } from '../../util/io/procfs.ts'
 import type { SignalTarget } from './signal-target.ts'
@@ -8,6 +9,7 @@ export type NodeProcessState = 'starting' | 'live' | 'asleep' | 'dead'
 export interface NodeExit {
   /** Why the process ended: `killed` by the lab, `halted` deliberately by the node itself, or `crashed`. */
   readonly reason: 'killed' | 'halted' | 'crashed'
+  readonly fatal?: FatalLine
   readonly why: string
   /** Whether the node halted because its write-ahead log is damaged. */
   readonly damaged?: true

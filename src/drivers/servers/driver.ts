@@ -10,6 +10,7 @@ import type { PacketLoss } from '../../network/tcp/packet-loss.ts'
 import type { ConnectionObserver, ServerSide } from '../../network/tcp/relayed-connection.ts'
 import { TcpRelay } from '../../network/tcp/tcp-relay.ts'
 import { isNode } from '../../protocol/endpoint-ids.ts'
+import { FATAL_LINE_EVENT } from '../../protocol/fatal-line.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { EnvironmentFailure, NodeDidNotStart, systemReasonOf } from '../../util/io/environment-errors.ts'
@@ -19,6 +20,7 @@ import type { ClientConnection, ConnectionOptions, ProbeConnection } from '../..
 import type { LoadPlan, OperationSource } from '../../workload/types.ts'
 import type {
   AccessPoint,
+  AlarmingLines,
   ApplicationRecord,
   Driver,
   DriverOptions,
@@ -27,6 +29,7 @@ import type {
   ServerUse,
   VerdictCaveat,
 } from '../driver.ts'
+import type { Operator } from '../operator.ts'
 import { checkAppNeeds } from './app/app-needs.ts'
 import { Application, checkAppFolder } from './app/application.ts'
 import { describeOtherStores, type OtherStore } from './app/other-store.ts'
@@ -40,6 +43,7 @@ import { Host, type HostOptions, type HostResources } from './host.ts'
 import { HttpClients } from './http/http-clients.ts'
 import { ServerPowerCuts } from './power-cut/server-power-cuts.ts'
 import { runClientScript } from './process/client-script.ts'
+import { LogWatch } from './process/log-watch.ts'
 import { ProgramRunner } from './process/program-runner.ts'
 import { RunCleaner } from './process/run-cleaner.ts'
 import { ServerProcess } from './server-process.ts'
@@ -91,6 +95,7 @@ export class ServerDriver implements Driver {
   readonly createOperationSources?: (plan: LoadPlan) => readonly OperationSource[]
   primaryRecord: PrimaryWatch | undefined
   serverVersion: string | undefined
+  alarmingLines: AlarmingLines | undefined
   readonly #http: HttpClients | undefined
   readonly #traffic: TrafficWatch | undefined
   readonly #options: DriverOptions
@@ -138,7 +143,8 @@ export class ServerDriver implements Driver {
     this.#connections = {
       system,
       helpers: host.helpers,
-      isLive: (id) => host.isLive(id),
+      // A server outside the cluster may serve data of its own.
+      isLive: (id) => host.isLive(id) && system.operator?.absent.has(id) !== true,
       isLinked: (a, b) => relay.isLinked(a, b),
       addressOf: async (client, member, port) => ({ port: host.portOf(member, port), host: await relay.route(client, member) }),
       settingsApplied: () => this.#settingsApplied,
@@ -176,6 +182,10 @@ export class ServerDriver implements Driver {
 
   get packetLoss(): PacketLoss {
     return this.network.packetLoss
+  }
+
+  get operator(): Operator | undefined {
+    return this.#system.operator
   }
 
   get password(): string {
@@ -270,6 +280,8 @@ export class ServerDriver implements Driver {
           watchdog: context.watchdog,
           address: this.#clientAddressOf(id),
           filterOutput: (text) => host.secrets.maskAdded(text),
+          log: this.#watchLog(id),
+          mayExit: () => system.operator?.absent.get(id) === 'leaving',
           explainTimeout: () => this.outageCaveat(),
           openFronts: () => relay.openFronts(id),
           checkFronts: () => relay.checkFronts(id),
@@ -368,6 +380,19 @@ export class ServerDriver implements Driver {
     await Promise.race([bootstrap, ...exits])
     await Promise.all([this.#bypasses.look(), ...processes.map(([, process]) => process.refresh(FIRST_STATUS_TIMEOUT_MS))])
     this.#isClusterStart = false
+  }
+
+  #watchLog(node: EndpointId): LogWatch {
+    const mask = (text: string): string => this.secrets.mask(text)
+    return new LogWatch({
+      patterns: this.#system.fatalPatterns,
+      mask,
+      onFatal: (fatal, isUpdate) => this.#host.emit(node, { type: FATAL_LINE_EVENT, ...fatal, isUpdate }),
+      onAlarming: (line) => {
+        this.alarmingLines ??= { count: 0, node, first: mask(line) }
+        this.alarmingLines.count++
+      },
+    })
   }
 
   #watchPrimary(): void {

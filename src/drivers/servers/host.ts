@@ -158,6 +158,10 @@ export class Host implements ServerHost {
     return this.#resources.folders.dirOf(id)
   }
 
+  wipe(id: EndpointId): Promise<void> {
+    return this.#resources.folders.wipe(id)
+  }
+
   writeFile(id: EndpointId, name: string, text: string): Promise<string> {
     return this.#resources.folders.writeFile(id, name, text)
   }

@@ -1,4 +1,5 @@
 /** Controls one incarnation of a member: prepares its folder, starts its server, waits until it is ready, and polls its status. */
+
 import { setMaxListeners } from 'node:events'
 import type { LauncherContext, NodeHandle, StatusReport } from '../../cluster/node-handle.ts'
 import { signal } from '../../cluster/process/signal-target.ts'
@@ -7,6 +8,7 @@ import type { EndpointId, ProcessQuery } from '../../protocol/machine.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { EnvironmentFailure, NodeDidNotStart } from '../../util/io/environment-errors.ts'
 import { describeExit } from '../../util/io/exit-status.ts'
+import type { LogWatch } from './process/log-watch.ts'
 import { lastLinesOf, type ProgramExit, type ProgramRunner, type RunningProgram, withLogTail } from './process/program-runner.ts'
 import type { MemberStatus, ServerSystem, StartInfo } from './types.ts'
 import { pollUntil, unlessAborted, withTimeout } from './waiting.ts'
@@ -29,6 +31,9 @@ export interface ServerProcessOptions {
   readonly isDeferred?: boolean
   /** Is applied to the program's output before any of it is quoted. */
   filterOutput?(output: string): string
+  readonly log?: LogWatch
+  /** Whether an exit with code 0 is in order now, as it is for a member that is being removed. */
+  mayExit?(): boolean
   /** Completes "timed out waiting for …". */
   readyText?(): string
   /** Resolves to a likely reason why the running server has not become ready, or to null. */
@@ -60,8 +65,6 @@ const STATUS_INTERVAL_MS = 200
 const STATUS_TIMEOUT_MS = 2_000
 /** How long a server may take to obey `ServerSystem.stopSignal` before it is killed. */
 const SHUTDOWN_TIMEOUT_MS = 2_000
-/** A Go program such as etcd prints the reason for a panic before its stack traces. */
-const GO_PANIC = /^panic: .*/m
 
 export class ServerProcess extends SupervisedProcess implements NodeHandle {
   /** Resolves when the server is ready. Rejects with NodeDidNotStart or EnvironmentFailure. */
@@ -173,7 +176,8 @@ export class ServerProcess extends SupervisedProcess implements NodeHandle {
     await onPrepared?.()
     aborted.throwIfAborted()
     const isWanted = (): boolean => !aborted.aborted
-    const program = await ('launch' in system ? system.launch(isWanted) : runner.start(id, system.command(id, start), { isWanted }))
+    const onText = (text: string, stream: number): void => this.#options.log?.add(text, stream)
+    const program = await ('launch' in system ? system.launch(isWanted) : runner.start(id, system.command(id, start), { isWanted, onText }))
     this.#program = program
     this.pid = program.pid
     if (this.isKilled) void program.tree.kill()
@@ -252,14 +256,17 @@ export class ServerProcess extends SupervisedProcess implements NodeHandle {
     const hint = exit.code === 0 ? ' (a server must stay in the foreground)' : ''
     const explained = this.#options.explainExit?.(exit, this.state === 'starting')
     const output = this.#options.filterOutput?.(exit.output) ?? exit.output
-    const report = explained ?? withLogTail(`it ended with ${describeExit(exit)}${hint}`, output)
+    this.#options.log?.end()
+    const fatal = this.isKilled ? undefined : this.#options.log?.crashReason()
+    const report = explained ?? withLogTail(`it ended with ${describeExit(exit)}${fatal ? `: ${fatal.line}` : hint}`, output)
     this.abortStart(new NodeDidNotStart(this.#options.id, report))
     // The supervisor quotes this reason for a start that has failed, so it then includes the log.
     const why =
       this.state === 'starting' || explained !== undefined
         ? report
-        : [describeExit(exit), ...lastLinesOf(GO_PANIC.exec(output)?.[0] ?? output).slice(-1)].join(': ')
-    this.end(this.isKilled ? KILLED : { reason: 'crashed', why })
+        : [describeExit(exit), ...(fatal ? [fatal.line] : lastLinesOf(output).slice(-1))].join(': ')
+    const isPlanned = this.isKilled || (exit.code === 0 && this.#options.mayExit?.() === true)
+    this.end(isPlanned ? KILLED : { reason: 'crashed', why, ...(fatal && { fatal }) })
   }
 
   protected override end(exit: NodeExit): void {

@@ -10,6 +10,7 @@ import type { LastSender } from '../../network/tcp/tcp-relay.ts'
 import type { EndpointId, MachineEvent, Operation, OperationResult } from '../../protocol/machine.ts'
 import type { Mode, Settings } from '../../protocol/mode.ts'
 import type { Secrets } from '../../util/secrets.ts'
+import type { Operator } from '../operator.ts'
 
 export interface Address {
   readonly host: string
@@ -64,6 +65,8 @@ export interface RunOptions {
   readonly timeoutMs?: number
   /** Resolves whatever the exit code is, and keeps the output out of the member's log. For a program that answers a question. */
   readonly isQuery?: boolean
+  /** Kills the program. */
+  readonly signal?: AbortSignal
 }
 
 /** The driver's services for a system. Addresses, folders and `run` cannot be used yet while `CreateSystem` runs. */
@@ -103,6 +106,8 @@ export interface ServerHost {
   memberAt(host: string): EndpointId | null
   /** The member's private folder (absolute, mode 700). `wipe` empties it, and the end of the run deletes it. */
   dirOf(id: EndpointId): string
+  /** Empties the data folder of a stopped member. */
+  wipe(id: EndpointId): Promise<void>
   /** Writes a file in the member's folder, readable only by the servers' user, and returns its absolute path. */
   writeFile(id: EndpointId, name: string, text: string): Promise<string>
   /**
@@ -282,6 +287,9 @@ export interface ServerSystem {
   set?(name: string, value: string): void | Promise<void>
   /** Does an operator's share of `recover`. See `Driver.repair`. */
   repair?(): Promise<readonly string[]>
+  readonly operator?: Operator
+  /** The patterns of the log lines that fail a lab. With an empty list, the lines that look alarming are counted. */
+  readonly fatalPatterns?: readonly string[]
   /** Whether the final reads may begin, such as when exactly one server is primary. Polled after the faults have ended. */
   isSettled?(): Promise<boolean>
   /** How long `isSettled` may stay false. Default 30 s. */

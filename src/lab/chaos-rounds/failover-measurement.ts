@@ -1,6 +1,7 @@
 /** Finds out how long a service takes to react to a silent node, on a cluster of its own. */
 
 import type { EndpointId } from '../../protocol/machine.ts'
+import { EnvironmentFailure } from '../../util/io/environment-errors.ts'
 import { waitUntilReady } from '../cluster-readiness.ts'
 import { leadersOf, waitUntil } from '../commands/chaos/auto/cluster-roles.ts'
 import { OtherSideWatch } from '../commands/chaos/auto/other-side-watch.ts'
@@ -19,17 +20,17 @@ const STEADY_MS = 2.5 * CLIENT_TIMEOUT_MS
 const FIRST_SUCCESSES = 20
 
 export interface Reaction {
-  readonly kind: 'leader' | 'service' | 'probe'
+  readonly kind: 'leader' | 'service' | 'probe' | 'outage'
   readonly victim: EndpointId
   readonly afterMs: number
 }
 
-/** Resolves to null if nothing has reacted within the limit. Rejects if the service does not start or serve. */
+/** Resolves to null if nothing has reacted within the limit. Rejects with an environment failure if the service does not start or serve. */
 export async function measureFailover(options: RunOptions, load: string, signal: AbortSignal): Promise<Reaction | null> {
   const lab = await Lab.open({ ...options, realTime: true }, undefined, signal)
   const execute = async (line: string): Promise<void> => {
     const { status, text } = await lab.do(line, { signal })
-    if (status !== 'ok') throw new Error(`"${line}" answered: ${text}`)
+    if (status !== 'ok') throw new EnvironmentFailure(`"${line}" answered: ${text}`)
   }
   try {
     const { run } = lab
@@ -71,7 +72,12 @@ async function steadyLeaders(run: Run, signal: AbortSignal): Promise<EndpointId[
  * MongoDB's does. So the wait goes on while a later reaction is due. Unless the victim is the last candidate, it is `unneeded` if the
  * others serve without it.
  */
-async function awaitReaction(run: Run, victim: EndpointId, isLast: boolean, signal: AbortSignal): Promise<Reaction | 'unneeded' | null> {
+export async function awaitReaction(
+  run: Run,
+  victim: EndpointId,
+  isLast: boolean,
+  signal: AbortSignal,
+): Promise<Reaction | 'unneeded' | null> {
   const beganMs = run.clock.nowMs()
   const elapsedMs = (): number => run.clock.nowMs() - beganMs
   const leaders = leadersOf(run)
@@ -79,10 +85,12 @@ async function awaitReaction(run: Run, victim: EndpointId, isLast: boolean, sign
   const probesBefore = probes()
   const otherSide = new OtherSideWatch(run, victim)
   let probeChangeMs: number | null = null
+  let lastChange = { probes: probesBefore, ms: 0 }
   let successorMs: number | null = null
   const isSteadySince = (ms: number | null): boolean => ms !== null && elapsedMs() - ms >= STEADY_MS && !otherSide.isDisturbed
   const isSettled = (): boolean => {
     probeChangeMs = probes() === probesBefore ? null : (probeChangeMs ?? elapsedMs())
+    if (probes() !== lastChange.probes) lastChange = { probes: probes(), ms: elapsedMs() }
     if (leadersOf(run).some((id) => !leaders.includes(id))) successorMs ??= elapsedMs()
     if (otherSide.returnedAfterMs(STEADY_MS) !== null) return true
     if (!isLast) return isSteadySince(0)
@@ -94,5 +102,8 @@ async function awaitReaction(run: Run, victim: EndpointId, isLast: boolean, sign
   if (successorMs !== null) return { kind: 'leader', victim, afterMs: Math.max(successorMs, returnedMs ?? 0) }
   if (returnedMs !== null) return { kind: 'service', victim, afterMs: returnedMs }
   if (!isLast && !otherSide.isDisturbed) return 'unneeded'
-  return isSteadySince(probeChangeMs) ? { kind: 'probe', victim, afterMs: probeChangeMs ?? 0 } : null
+  if (isSteadySince(probeChangeMs)) return { kind: 'probe', victim, afterMs: probeChangeMs ?? 0 }
+  // A probe that fails from the cut on only needs the victim, and shows no timeout of the service.
+  const hasStopped = probeChangeMs !== null && lastChange.ms >= STEADY_MS
+  return hasStopped ? { kind: 'outage', victim, afterMs: lastChange.ms } : null
 }

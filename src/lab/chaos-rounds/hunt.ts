@@ -1,13 +1,26 @@
 /** Plays the rounds of `splitbrain chaos --for` in batches, and keeps the result of any length of time small. */
+
+import { MAX_EXTRA_FAULT_MS } from '../../protocol/mode-chaos.ts'
 import { exitOfSuite } from '../../report/exit-codes.ts'
 import { joinOmitted, type OmittedRounds } from '../../report/omitted-rounds.ts'
 import type { RunResult, SuiteResult } from '../../report/result.ts'
 import { exit } from '../../util/exit-code-table.ts'
+import type { Round } from './round.ts'
 
 /** The result lists this many of the latest rounds that passed. */
 export const MAX_LISTED_PASSES = 20
 /** The hunt ends when this many rounds have not passed, since the result lists each of them. */
 export const MAX_OTHER_ROUNDS = 100
+
+/** One round in `period` has a fault of `factor` times the long ones. Its least length outlasts the 75 s of Erlang's failure detector. */
+const EXTRA_FAULT = { period: 3, factor: 3, leastMs: 100_000 }
+
+/** Returns the length of the extra fault of a hunt's round, counted from 0. Only a service has timeouts that the lab does not know. */
+export function extraFaultMsOf({ holdMs, limits }: Round, index: number): number | undefined {
+  const { period, factor, leastMs } = EXTRA_FAULT
+  if (holdMs === undefined || limits.profile.needsFailoverTime !== true || (index + 1) % period !== 0) return undefined
+  return Math.min(MAX_EXTRA_FAULT_MS, Math.max(leastMs, factor * holdMs))
+}
 
 export interface HuntOptions {
   /** Whether the time is over. No round begins after that, but one that has begun runs to its end. */

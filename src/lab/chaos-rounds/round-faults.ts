@@ -1,7 +1,7 @@
 /** Chooses the faults of a round of `splitbrain chaos`. */
 import { DRAWN_KINDS, type FaultKind } from '../../protocol/mode-chaos.ts'
 import { drawSwarm, isBackground } from '../commands/chaos/auto/swarm.ts'
-import { allows, type Round } from './round.ts'
+import { allows, chaosStart, type Round } from './round.ts'
 import { loadShapeOf, wipesQuietKeys } from './round-load.ts'
 
 /** The second part has time for about four episodes. */
@@ -15,7 +15,7 @@ const WIPE_FAILOVERS = 3.5
 
 export function firstFaultCommand(round: Round): string {
   const kinds = chosenKinds(round) ?? kindsWithoutPartitions(round) ?? (mustListKinds(round) ? firstKinds(round, round.seed) : null)
-  return kinds === null ? 'chaos start faults=auto' : `chaos start faults=auto kinds=${kinds.join(',')}`
+  return chaosStart(round, kinds === null ? '' : `kinds=${kinds.join(',')}`)
 }
 
 /** Whether `faults=auto` without a list could draw a kind that the round must not use. */
@@ -50,18 +50,18 @@ function kindsWithoutPartitions(round: Round): FaultKind[] | null {
 export function secondFaultCommands(round: Round, seconds: number): string[] {
   const { limits, seed } = round
   const chosen = chosenKinds(round)
-  if (chosen !== null) return [`chaos start faults=auto kinds=${chosen.join(',')}`, `wait ${seconds}s`, 'chaos stop']
+  if (chosen !== null) return [chaosStart(round, `kinds=${chosen.join(',')}`), `wait ${seconds}s`, 'chaos stop']
   const shape = loadShapeOf(seed)
   const kinds = secondKinds(round)
-  const withDelay = limits.excluded.delay === undefined ? ' with=delay' : ''
+  const withDelay = limits.excluded.delay === undefined ? 'with=delay' : ''
   const others = kinds.filter((kind) => kind !== 'wipe')
   // The list needs a main kind, and a protocol may rule out all of them.
-  const listed = others.every(isBackground) ? '' : ` kinds=${others.join(',')}`
-  const commands = [`chaos start faults=auto${listed}${shape === 'contended' ? withDelay : ''}`, `wait ${seconds}s`, 'chaos stop']
+  const listed = others.every(isBackground) ? '' : `kinds=${others.join(',')}`
+  const commands = [chaosStart(round, listed, shape === 'contended' ? withDelay : ''), `wait ${seconds}s`, 'chaos stop']
   if (!kinds.includes('wipe')) return commands
   // A wipe comes last, when the disk has the new keys and little is overwritten any more. Slow links keep the node empty for longer.
   const wipeMs = Math.ceil(WIPE_FAILOVERS * limits.failoverMs)
-  return [...commands, `chaos start faults=auto kinds=wipe${withDelay}`, `wait ${wipeMs}ms`, 'chaos stop']
+  return [...commands, chaosStart(round, 'kinds=wipe', withDelay), `wait ${wipeMs}ms`, 'chaos stop']
 }
 
 /**

@@ -6,28 +6,33 @@ import { type Random, seededRandom } from '../../protocol/random.ts'
 import { attempt } from '../../util/attempt.ts'
 import type { SettingChange } from '../language/command-ast.ts'
 import { optionsFromSettings } from '../run/options-from-settings.ts'
+import { actionPart, membershipPart, operatorSeconds } from './operator-parts.ts'
 import { hasExternalNodes, hasLoad, type Round, type RoundSpec, roundOf } from './round.ts'
-import {
-  crashPart,
-  damagePart,
-  firstPart,
-  inTurnPart,
-  longFaultParts,
-  longFaults,
-  missingLongFaultPart,
-  secondPart,
-} from './round-parts.ts'
+import { crashPart, damagePart, firstPart, inTurnPart, secondPart } from './round-parts.ts'
 import { recoverySeconds } from './round-recovery.ts'
 import { commandsWithoutLoad } from './round-without-load.ts'
+import { extraFaultPart, longFaultParts, missingLongFaultPart, slowEpisodesPart, timedSeconds } from './timed-parts.ts'
 
-const PARTS = [firstPart, secondPart, inTurnPart, longFaultParts, crashPart, damagePart, missingLongFaultPart]
+const PARTS = [
+  firstPart,
+  secondPart,
+  actionPart,
+  inTurnPart,
+  longFaultParts,
+  slowEpisodesPart,
+  extraFaultPart,
+  membershipPart,
+  crashPart,
+  damagePart,
+  missingLongFaultPart,
+]
 /** A lab's time limit, in lengths of its first part. */
 const LIMIT_FACTOR = 15
 const MIN_LIMIT_SECONDS = 300
 /** Other people's servers may need a minute for each start, and their rounds have several more. */
 const EXTERNAL_LIMIT_SECONDS = 600
 /** Each part of a round waits for a recovery, and so does each long fault and each crash. */
-const MAX_RECOVERIES = 9
+const MAX_RECOVERIES = 14
 /** The faults of the other parts, in lengths of the first. */
 const SHORT_PARTS = 2
 
@@ -39,7 +44,8 @@ export function roundLab(spec: RoundSpec): string {
   const round = roundOf(spec, options, random)
   const checks = [...new Set([...(round.limits.profile.checks ?? []), ...spec.checks])]
   const usualSeconds = Math.max(MIN_LIMIT_SECONDS, LIMIT_FACTOR * round.seconds) + (hasExternalNodes(round) ? EXTERNAL_LIMIT_SECONDS : 0)
-  const limitSeconds = usualSeconds + (round.holdMs === undefined ? 0 : longFaultSeconds(round) + MAX_RECOVERIES * recoverySeconds(round))
+  const furtherSeconds = timedSeconds(round) + operatorSeconds(round)
+  const limitSeconds = usualSeconds + (furtherSeconds === 0 ? 0 : furtherSeconds + MAX_RECOVERIES * recoverySeconds(round))
   const front = {
     mode: mode.source?.path ?? mode.name,
     seed: String(spec.seed),
@@ -55,12 +61,7 @@ export function roundLab(spec: RoundSpec): string {
 
 /** Returns about how long a round takes if the system starts and recovers at once. */
 export function estimatedSeconds(round: Round): number {
-  return SHORT_PARTS * round.seconds + longFaultSeconds(round)
-}
-
-function longFaultSeconds(round: Round): number {
-  const turns = longFaults(round).reduce((sum, fault) => sum + fault.turns, 0)
-  return Math.ceil((turns * (round.holdMs ?? 0)) / 1000)
+  return SHORT_PARTS * round.seconds + timedSeconds(round) + operatorSeconds(round)
 }
 
 /** Adds a draw of the mode's harmless settings. It leaves out one that touches the user's settings or preset, or conflicts with them. */

@@ -106,11 +106,20 @@ export function damageLoad(round: Round): string {
  * Returns the load during the long fault with this number, from 0. It has so many keys that most writes which a failover discards are not
  * overwritten before the final reads. A client with the usual timeout would send little to a deposed leader.
  */
-export function longFaultLoad(round: Round, holdMs: number, turn: number): string {
+export function longFaultLoad(round: Round, holdMs: number, turn: number, spacedForMs = holdMs): string {
   const timeout = Math.max(1, holdMs / MAX_TIMEOUTS_PER_FAULT / round.limits.failoverMs)
-  const positions = round.choices.keys === undefined ? Math.min(MAX_LONG_POSITIONS, Math.ceil(holdMs / MS_PER_QUIET_KEYS)) : 1
-  const position = LONG_FAULTS + turn * positions
-  return loadCommand(round, { keys: positions * KEYS.quiet, position, mix: laterMix(round, MIXES.first), timeout })
+  const positionsFor = (ms: number): number =>
+    round.choices.keys === undefined ? Math.min(MAX_LONG_POSITIONS, Math.ceil(ms / MS_PER_QUIET_KEYS)) : 1
+  const position = LONG_FAULTS + turn * positionsFor(spacedForMs)
+  return loadCommand(round, { keys: positionsFor(holdMs) * KEYS.quiet, position, mix: laterMix(round, MIXES.first), timeout })
+}
+
+/** The numbers of the loads whose keys follow those of the three long faults. */
+export const LATE_LOADS = { slowEpisodes: 3, extraFault: 4, actions: 5, members: 6 } as const
+
+/** Returns such a load for faults of `ms`. The parts differ in length, so each has room for the most keys. */
+export function lateLoad(round: Round, turn: number, ms: number): string {
+  return longFaultLoad(round, ms, turn, Number.POSITIVE_INFINITY)
 }
 
 /** Returns the load under which the failover time is measured. Its many keys reach every shard. */

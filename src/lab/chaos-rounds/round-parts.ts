@@ -1,22 +1,11 @@
 /** The parts of a round of `splitbrain chaos`. Each starts a load and faults, ends the faults, and waits for the system to recover. */
 
-import { CRASH_KINDS, type FaultKind, HELD_KINDS } from '../../protocol/mode-chaos.ts'
+import { CRASH_KINDS, type FaultKind } from '../../protocol/mode-chaos.ts'
 import { formatDuration } from '../../util/units.ts'
 import { FAILOVERS } from '../commands/chaos/auto/tuning.ts'
-import { allows, hasExternalNodes, knowsLeaders, type Round } from './round.ts'
+import { allows, chaosStart, hasExternalNodes, type Round } from './round.ts'
 import { firstFaultCommand, hasOnlyDamage, secondFaultCommands } from './round-faults.ts'
-import {
-  burstLoad,
-  damageLoad,
-  firstLoad,
-  impatientLoad,
-  keepsLoad,
-  longFaultLoad,
-  patientLoad,
-  quietLoad,
-  secondLoad,
-  USUAL_RATE,
-} from './round-load.ts'
+import { burstLoad, damageLoad, firstLoad, impatientLoad, keepsLoad, patientLoad, quietLoad, secondLoad, USUAL_RATE } from './round-load.ts'
 import { hasOwnRequests, labSubject, RECOVERY_SECONDS, recoveryCommands } from './round-recovery.ts'
 
 /** The length of the second part's faults, relative to the first. With its recovery, it makes a round about half as long again. */
@@ -32,10 +21,6 @@ const COLD_START_SECONDS = 90
 /** The most that a turn takes beyond its fault, in failovers: the end of its episode, and a calm period without service. */
 const FAILOVERS_BETWEEN_TURNS = 4
 const MAX_TURNS = 9
-/** Where the lab cannot aim at a leader, further nodes get a long fault as long as all these faults together take no more than this. */
-export const LONG_TURNS_MS = 180_000
-/** No timeout of the system has a part in these kinds, so a round of them needs no long fault. */
-const UNTIMED_KINDS: readonly FaultKind[] = ['damage', 'maintenance', 'promote']
 
 /** A change to a seed's first part would keep the commands that were printed for earlier failures from finding them. */
 export function firstPart(round: Round): string[] {
@@ -87,49 +72,6 @@ export function inTurnPart(round: Round): string[] {
   ]
 }
 
-/** The other parts are written for the timeouts that the mode states, or for a guess. Their faults are the short ones of a slow system. */
-export function longFaultParts(round: Round): string[] {
-  const { holdMs, choices } = round
-  if (holdMs === undefined) return []
-  return longFaults(round).flatMap(({ kind, turns }, at) => [
-    `# The failover time is ${formatDuration(choices.failoverMs ?? 0)}, and this fault lasts longer.`,
-    ...changeOfLoad(round, () => longFaultLoad(round, holdMs, at)),
-    ...(kind === 'powercut' ? writeBack(round) : []),
-    ...untilServed(round, 'before a long fault'),
-    ...turnCommands(round, `kinds=${kind} hold=${formatDuration(holdMs)}`, turns, holdMs),
-    ...changeToPatientLoad(round, 'inTurn'),
-    ...recoveryCommands(round),
-  ])
-}
-
-/** Returns a partition and a pause, or else one other kind that the round allows. A single node has no failover. */
-export function longFaults(round: Round): { readonly kind: FaultKind; readonly turns: number }[] {
-  const { mode, nodes, limits, choices, holdMs = 0 } = round
-  const allowed = nodes === 1 ? [] : HELD_KINDS.filter((kind) => allows(round, kind))
-  const usual = allowed.filter((kind) => kind === 'partition' || kind === 'sleep')
-  // The faults of `inTurnPart` outlast a failover that is no slower than the guess.
-  const needsTurns = !knowsLeaders(mode) && (choices.failoverMs ?? 0) > limits.failoverMs
-  const turns = needsTurns ? Math.max(1, Math.min(nodes, Math.floor(LONG_TURNS_MS / holdMs))) : 1
-  return (usual.length > 0 ? usual : allowed.slice(0, 1)).map((kind) => ({ kind, turns: kind === 'partition' ? turns : 1 }))
-}
-
-/** Comes last, so that the other parts can still find a violation. No fault follows the mark, so the claim fails. */
-export function missingLongFaultPart(round: Round): string[] {
-  if (!lacksLongFaults(round)) return []
-  return [
-    'mark',
-    `# no verdict if this fails: no fault outlasted the failover time. Add one of ${HELD_KINDS.join(', ')} to the chosen faults`,
-    `expect ${labSubject(round.mode, 'faults')} >= 1 within 1s`,
-  ]
-}
-
-/** Whether the round must outlast a failover time, but has no kind of fault that can. */
-export function lacksLongFaults(round: Round): boolean {
-  const { holdMs, limits, nodes } = round
-  const needsThem = (holdMs !== undefined || limits.profile.needsFailoverTime === true) && nodes > 1
-  return needsThem && longFaults(round).length === 0 && !UNTIMED_KINDS.some((kind) => allows(round, kind))
-}
-
 /** Plays this many faults of one command each, and lets the last one run to its end. */
 export function turnCommands(round: Round, options: string, turns: number, faultMs: number): string[] {
   const earlierMs = (turns - 1) * (faultMs + FAILOVERS_BETWEEN_TURNS * round.limits.failoverMs)
@@ -138,7 +80,7 @@ export function turnCommands(round: Round, options: string, turns: number, fault
 }
 
 /** New clients may need several seconds to start and connect. */
-function untilServed(round: Round, when: string): string[] {
+export function untilServed(round: Round, when: string): string[] {
   return [
     'mark',
     `# no verdict if this fails: the system served too few requests ${when}`,
@@ -197,7 +139,7 @@ function crashInBurst(round: Round, kind: FaultKind, turn: number): string[] {
  * The data of a server that has run for a while are on its disk, apart from the latest. If a power cut took all data of a young cluster,
  * that might never serve again, and no read could show which writes are lost.
  */
-function writeBack(round: Round): string[] {
+export function writeBack(round: Round): string[] {
   return allows(round, 'powercut') && hasExternalNodes(round) ? ['disk all sync'] : []
 }
 
@@ -216,11 +158,11 @@ export function damagePart(round: Round): string[] {
 }
 
 /** Starts chaos with these options, and waits until it has injected this many faults since the last `mark`. */
-export function strikeCommands({ mode }: Round, options: string, faults: number, seconds = RECOVERY_SECONDS): string[] {
+export function strikeCommands(round: Round, options: string, faults: number, seconds = RECOVERY_SECONDS): string[] {
   return [
-    `chaos start faults=auto ${options}`,
+    chaosStart(round, options),
     '# no verdict if this fails: the fault did not strike',
-    `expect ${labSubject(mode, 'faults')} >= ${faults} within ${seconds}s`,
+    `expect ${labSubject(round.mode, 'faults')} >= ${faults} within ${seconds}s`,
   ]
 }
 
@@ -231,10 +173,10 @@ function servedWithin({ choices }: Round, seconds: number): number {
 }
 
 /** A real server on a busy machine may miss a short timeout although it has recovered. */
-function changeToPatientLoad(round: Round, after: 'first' | 'inTurn'): string[] {
+export function changeToPatientLoad(round: Round, after: 'first' | 'inTurn'): string[] {
   return hasExternalNodes(round) && !hasOwnRequests(round.mode) ? ['load stop', patientLoad(round, after)] : []
 }
 
-function changeOfLoad(round: Round, loadOf: (round: Round) => string): string[] {
+export function changeOfLoad(round: Round, loadOf: (round: Round) => string): string[] {
   return keepsLoad(round) ? [] : ['load stop', loadOf(round)]
 }

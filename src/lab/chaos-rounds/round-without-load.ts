@@ -1,9 +1,11 @@
 /** The round of a protocol without operations, such as an election or gossip. Only its rules judge it. */
+
 import { formatDuration } from '../../util/units.ts'
 import type { Round } from './round.ts'
 import { firstFaultCommand, secondFaultCommands } from './round-faults.ts'
-import { crashKinds, longFaults, missingLongFaultPart, SECOND_PART_SHARE, strikeCommands, turnCommands } from './round-parts.ts'
+import { crashKinds, SECOND_PART_SHARE, strikeCommands, turnCommands } from './round-parts.ts'
 import { labSubject } from './round-recovery.ts'
+import { longFaults, missingLongFaultPart } from './timed-parts.ts'
 
 /** No request shows when the system has formed or recovered, so it gets this many failovers for that. */
 const SETTLING_FAILOVERS = 2

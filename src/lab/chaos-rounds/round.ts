@@ -7,6 +7,7 @@ import { formatDuration } from '../../util/units.ts'
 import { isBackground } from '../commands/chaos/auto/swarm.ts'
 import { defaultKindsOf, limitedTo, type SystemLimits, systemLimitsOf } from '../commands/chaos/auto/system-limits.ts'
 import type { SettingChange } from '../language/command-ast.ts'
+import { whyUnknownAction } from '../language/commands/action-syntax.ts'
 import { optionsFromSettings } from '../run/options-from-settings.ts'
 import { UsageError } from '../usage-error.ts'
 
@@ -17,7 +18,7 @@ const MIN_FAILOVERS = 6
 const HELD_FAILOVERS = 2
 /** After even a quick failover, the clients need this time to find the new leader and write there. */
 const AFTER_FAILOVER_MS = 2000
-const LOAD_CHOICES = ['rate', 'clients', 'keys'] as const
+const LOAD_CHOICES = ['rate', 'clients', 'keys', 'extraFaultMs'] as const
 
 export interface RoundSpec {
   readonly mode: Mode
@@ -46,6 +47,8 @@ export interface Round {
   readonly seconds: number
   /** How long a fault must last to outlast the failover time. Undefined if that time is not given. */
   readonly holdMs: number | undefined
+  /** The operator's actions, which run during all faults. */
+  readonly actions: readonly string[]
 }
 
 interface ClusterSetup {
@@ -61,7 +64,9 @@ export function roundOf(
   random: Random,
 ): Round {
   const choices = { ...mode.chaos?.(settings, nodes).choices, ...given }
-  const { faults, lengthMs, failoverMs } = choices
+  const { faults, lengthMs, failoverMs, extraFaultMs = 0, actions = mode.faults?.actions ?? [] } = choices
+  const whyNoAction = whyUnknownAction(mode, actions)
+  if (whyNoAction !== null) throw new UsageError(whyNoAction)
   const requested = [...survives, ...(faults ?? [])]
   const ofSystem = systemLimitsOf(mode, settings, nodes, requested)
   const unfit = requested.find((kind) => ofSystem.excluded[kind] !== undefined)
@@ -69,7 +74,8 @@ export function roundOf(
   if (faults?.every(isBackground)) throw new UsageError(`the faults ${faults.join(', ')} only accompany another. Add one, such as kill`)
   const whyNoLoad = mode.data?.unsupported?.load
   const ofLoad = LOAD_CHOICES.find((name) => given?.[name] !== undefined)
-  if (whyNoLoad !== undefined && ofLoad !== undefined) throw new UsageError(`${whyNoLoad}. Leave out --${ofLoad}`)
+  if (whyNoLoad !== undefined && ofLoad !== undefined)
+    throw new UsageError(`${whyNoLoad}. Leave out --${ofLoad === 'extraFaultMs' ? 'extra-fault' : ofLoad}`)
   if (choices.keys !== undefined && mode.load?.hasOwnWorkload === true)
     throw new UsageError(`the number of keys cannot be chosen: the workload of ${mode.name} chooses the requests`)
   const holdMs = failoverMs === undefined ? undefined : Math.ceil(HELD_FAILOVERS * failoverMs) + AFTER_FAILOVER_MS
@@ -78,6 +84,8 @@ export function roundOf(
     throw new UsageError(
       `this failover time needs faults of ${formatDuration(holdMs)}, but ${mode.name} allows only ${formatDuration(longestFaultMs)}. Give a shorter time`,
     )
+  if (extraFaultMs > longestFaultMs)
+    throw new UsageError(`${mode.name} allows only faults of ${formatDuration(longestFaultMs)}. Give a shorter --extra-fault`)
   const byDefault = defaultKindsOf(mode)
   const usualSeconds = Math.max(FAULT_SECONDS, Math.ceil((MIN_FAILOVERS * ofSystem.failoverMs) / 1000))
   return {
@@ -90,6 +98,7 @@ export function roundOf(
     unlistedLimits: limitedTo(systemLimitsOf(mode, settings, nodes, byDefault), byDefault),
     seconds: lengthMs === undefined ? usualSeconds : Math.ceil(lengthMs / 1000),
     holdMs,
+    actions,
   }
 }
 
@@ -100,6 +109,12 @@ export function roundAsGiven(spec: RoundSpec): Round {
 
 export function allows({ limits }: Round, kind: FaultKind): boolean {
   return limits.excluded[kind] === undefined
+}
+
+/** Returns the command that starts faults with these options, and the round's actions. */
+export function chaosStart({ actions }: Round, ...options: readonly string[]): string {
+  const words = ['chaos start faults=auto', ...options, actions.length === 0 ? '' : `actions=${actions.join(',')}`]
+  return words.filter((word) => word !== '').join(' ')
 }
 
 export function hasLoad({ data }: Mode): boolean {

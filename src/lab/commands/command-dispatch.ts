@@ -5,6 +5,7 @@ import { withOutageCaveat } from '../expect/outage-caveat.ts'
 import type { LabPort } from '../lab-interface.ts'
 import type { ParsedCommand } from '../language/command-ast.ts'
 import { isDataCommand } from '../language/command-classification.ts'
+import { executeAct } from './action-command.ts'
 import { executeAssertion } from './assertion-commands.ts'
 import { executeChaos, executeLoad } from './chaos/chaos-load-commands.ts'
 import type { CommandScope } from './command-context.ts'
@@ -123,6 +124,8 @@ async function execute(lab: LabPort, scope: CommandScope, command: ParsedCommand
       return executeRunFile(lab, scope, command)
     case 'exec':
       return executeExec(lab, scope, command)
+    case 'act':
+      return executeAct(scope, command)
     case 'help':
       return executeHelp(lab, command.topic)
     case 'learn':

@@ -43,10 +43,14 @@ export async function executeExec({ services }: LabPort, scope: CommandScope, co
     if (exit.code === null && stop.signal.aborted) return withOutput(unknown('interrupted', 'the program was killed'))
     const hint = START_FAILURES.get(exit.code)
     const ending = exit.code === null ? describeExit(exit) : `code ${exit.code}`
-    return withOutput(fail('exit', hint === undefined ? ending : `${ending}: ${hint}`))
+    return { ...withOutput(fail('exit', hint === undefined ? ending : `${ending}: ${hint}`)), ...missingProgramField(exit.code) }
   } catch (error) {
     return refused(`the program did not start: ${messageOf(error)}`)
   } finally {
     stop.release()
   }
+}
+
+export function missingProgramField(code: number | null): Pick<CommandOutcome, 'lacksProgram'> {
+  return START_FAILURES.has(code) ? { lacksProgram: true } : {}
 }

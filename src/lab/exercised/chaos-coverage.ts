@@ -1,5 +1,8 @@
 /** Reduces the events of `chaos start faults=auto` to the kinds of fault that it has tried. */
-import { type ChaosCoverage, joinByKind } from '../../report/exercised.ts'
+
+import { type ChaosCoverage, joinActions, joinByKind } from '../../report/exercised.ts'
+import type { LabWarning } from '../../report/warning.ts'
+import { plural } from '../../util/plural.ts'
 import type { LabEvent } from '../answer-types.ts'
 
 /** An event of the type `chaos` has one of these fields, with its companion. */
@@ -13,18 +16,33 @@ interface ChaosEvent extends Partial<Pick<ChaosCoverage, 'excluded' | 'onRequest
   /** The kind of the next fault, which has no effect. */
   readonly idle?: string
   readonly isFailover?: true
+  /** The name of an action that has ended, with `error` unless it succeeded. */
+  readonly action?: string
+  readonly error?: string
 }
 
 export function coverageAfter(before: ChaosCoverage | undefined, event: LabEvent): ChaosCoverage | undefined {
-  const { excluded, onRequest = [], struck, isTurn, ended, ms = 0, idle, isFailover } = event as ChaosEvent & LabEvent
+  const { excluded, onRequest = [], struck, isTurn, ended, ms = 0, idle, isFailover, action, error } = event as ChaosEvent & LabEvent
   if (excluded !== undefined) return withExcluded(before, excluded, onRequest)
   // The other form of `chaos start` has no coverage.
   if (before === undefined) return undefined
+  if (action !== undefined) {
+    const count = error === undefined ? { runs: 1, successes: 1 } : { runs: 1, successes: 0, lastError: error }
+    return { ...before, actions: joinActions(before.actions, { [action]: count }) }
+  }
   const { turns = 0, failovers = 0 } = before
   if (struck !== undefined) return { ...before, struck: added(before.struck, struck, 1), ...(isTurn && { turns: turns + 1 }) }
   if (ended !== undefined) return { ...before, longestMs: joinByKind(Math.max, before.longestMs, { [ended]: ms }) }
   if (idle !== undefined) return { ...before, struck: added(before.struck, idle, -1), idle: added(before.idle, idle, 1) }
   return isFailover ? { ...before, failovers: failovers + 1 } : before
+}
+
+export function actionWarnings(coverage: ChaosCoverage | undefined): LabWarning[] {
+  const failed = Object.entries(coverage?.actions ?? {}).filter(([, { successes }]) => successes === 0)
+  return failed.map(([name, { runs, lastError }]) => ({
+    code: 'action-never-succeeded',
+    message: `"${name}" did not succeed in ${plural(runs, 'run')}, so it was not tested. Try it without faults. Its last answer: ${lastError}`,
+  }))
 }
 
 /** A kind counts as excluded only if no `chaos start` of the lab could use it. */

@@ -399,6 +399,15 @@ export interface ExecCommand {
   readonly timeoutMs: number
 }
 
+/** Runs an action of the service file for one node. The lab chooses what is null. */
+export interface ActCommand {
+  readonly name: 'act'
+  readonly nodes: SetExpr
+  readonly action: string
+  readonly other: SetExpr | null
+  readonly number: number | null
+}
+
 export interface KeysCommand {
   readonly name: 'keys'
   readonly prefix: string
@@ -414,6 +423,7 @@ export interface SelfContainedCall {
 export type CommandBody =
   | SelfContainedCall
   | KeysCommand
+  | ActCommand
   | ExecCommand
   | LieCommand
   | DataCommand

@@ -63,11 +63,12 @@ export function endpointsOf({ sides }: CommandParts): string[] {
   return sides.flat()
 }
 
-/** Replaces each name in the sides and in the options `as` and `via`. Null removes it. */
+/** Replaces each name in the sides and in the options `as`, `via` and `other`. Null removes it. */
 export function withNames(command: CommandParts, nameOf: (name: string) => string | null): CommandParts {
   const renamed = (name: string | undefined): string | undefined => (name === undefined ? undefined : (nameOf(name) ?? undefined))
   const sides = command.sides.map((side) => side.flatMap((name) => nameOf(name) ?? []))
-  return withOptions({ ...command, sides }, { as: renamed(command.options.as), via: renamed(command.options.via) })
+  const { as, via, other } = command.options
+  return withOptions({ ...command, sides }, { as: renamed(as), via: renamed(via), other: renamed(other) })
 }
 
 /** Sets options. The value `undefined` removes one. */

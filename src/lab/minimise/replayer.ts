@@ -1,4 +1,5 @@
 /** Runs candidate labs, on the simulated computer or on real processes, and remembers what each run showed. */
+
 import { isFinalRead } from '../../history/final-reads.ts'
 import { exitOfSuite } from '../../report/exit-codes.ts'
 import type { CaseResult, SuiteResult } from '../../report/result.ts'
@@ -6,7 +7,7 @@ import { UsageError } from '../usage-error.ts'
 import { labText } from './printing/lab-text.ts'
 import type { Recording } from './recording/recording.ts'
 import type { Script } from './script.ts'
-import { isSameViolation, LINEARIZABLE, type Violation, violationsOf } from './violation.ts'
+import { isLogged, isSameViolation, LINEARIZABLE, type Violation, violationsOf } from './violation.ts'
 
 /** The conditions of one replay. With only a timing, the lab runs exactly as it is written. */
 export interface Conditions {
@@ -24,7 +25,7 @@ export interface Replay {
   readonly conditions: Conditions
   /** Null if the script makes no lab, or the run was stopped. */
   readonly result: SuiteResult | null
-  /** The violation that was sought, if all steps ran and the lab showed it. */
+  /** The violation that was sought, if the lab showed it. */
   readonly violation: Violation | null
 }
 
@@ -67,8 +68,10 @@ export class Replayer {
   async replay(script: Script, conditions: Conditions, sought: readonly Violation[], signal: AbortSignal): Promise<Replay> {
     const text = labText(underConditions(script, conditions), this.#recording, { lagMs: conditions.lagMs })
     const result = text === null ? null : await this.#resultOf(text, conditions, signal)
-    if (result === null || !result.cases.every(hasRunWhole)) return { conditions, result, violation: null }
-    const shown = violationsOf(result).filter((found) => isShownBy(script, found))
+    if (result === null) return { conditions, result, violation: null }
+    // A crash may fail a step, such as the restart in which it happens. Its fatal line shows that it is the same crash.
+    const isWhole = result.cases.every(hasRunWhole)
+    const shown = violationsOf(result).filter((found) => isLogged(found) || (isWhole && isShownBy(script, found)))
     const [violation = null] = sought.flatMap((one) => shown.filter((found) => isSameViolation(one, found)))
     return { conditions, result, violation }
   }

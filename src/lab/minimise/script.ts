@@ -67,13 +67,18 @@ export function withPauses(recorded: readonly RecordedStep[], keepsCalmTimes: bo
   return sorted.map((step, at) => {
     const gapMs = Math.max(0, Math.round(step.beginMs - nowMs))
     const pauseMs = keepsCalmTimes || active.length > 0 ? gapMs : Math.min(gapMs, MAX_CALM_MS)
-    const mayOverlap = step.role === 'request' || changesMembership(step.command)
+    const mayOverlap = step.role === 'request' || changesMembership(step.command) || step.command.name === 'act'
     const overlapsNext = step.endMs > (sorted[at + 1]?.beginMs ?? Number.POSITIVE_INFINITY)
-    const isBackground = step.isDetached === true || (mayOverlap && overlapsNext)
+    const isBackground = step.isDetached === true || isActionOfChaos(step) || (mayOverlap && overlapsNext)
     nowMs = isBackground ? step.beginMs : step.endMs
     active = faultsAfter(active, step)
     return { ...step, isBackground, pauseMs }
   })
+}
+
+/** Chaos does not wait for its actions, and they belong to no episode. */
+export function isActionOfChaos({ isByChaos, command }: RecordedStep): boolean {
+  return isByChaos === true && command.name === 'act'
 }
 
 /** Returns a step that the run did not have. */

@@ -8,6 +8,7 @@ import type { SuiteResult } from '../../report/result.ts'
 import { exit } from '../../util/exit-code-table.ts'
 
 export const CRASH = 'crash'
+export const FATAL_LINE = 'fatal-line'
 export const LINEARIZABLE = 'linearizable'
 const NOTHING_LOST = 'nothing-lost'
 /** In events, of which an operation has two. */
@@ -18,9 +19,9 @@ const MISSED_WRITE: readonly (string | null)[] = ['stale', 'lost']
 const UNEXPLAINED = 'wrong'
 
 export interface Violation {
-  /** The name of a check or an `always` rule, or `CRASH` for a process that ended by itself. */
+  /** The name of a check or an `always` rule, `CRASH` for a process that ended by itself, or `FATAL_LINE`. */
   readonly check: string
-  /** `Verdict.kind`. Null if the check has no kinds, and in the runs of 0.4.0 and earlier. */
+  /** `Verdict.kind`, or `FatalLine.signature`. Null if the check has no kinds, and in the runs of 0.4.0 and earlier. */
   readonly kind: string | null
   readonly why: string
   /** The setting or deliberate bug that explains it. */
@@ -37,11 +38,22 @@ export function violationOf(check: string, { kind, why, responsible, witness }: 
 /** Returns the violations that fail the lab, ordered by `byEvidence`. */
 export function violationsOf(result: Pick<SuiteResult, 'checks' | 'incidents'>): Violation[] {
   const violated = result.checks.filter(({ verdict, passed }) => verdict === 'invalid' && !passed)
-  const crashes = unexplainedIncidents(result).filter(({ kind }) => kind === 'death')
+  const crashes = unexplainedIncidents(result).filter(({ kind }) => kind !== 'finding')
   return byEvidence([
     ...violated.map((check) => violationOf(check.name, check)),
-    ...crashes.map(({ text }) => ({ check: CRASH, kind: null, why: text, cause: null, witness: [] })),
+    ...crashes.map(({ kind, text, signature = null }) => ({
+      check: kind === 'log' ? FATAL_LINE : CRASH,
+      kind: signature,
+      why: text,
+      cause: null,
+      witness: [],
+    })),
   ])
+}
+
+/** Whether a line of a real server's log names the violation. */
+export function isLogged({ check, kind }: Violation): boolean {
+  return (check === CRASH || check === FATAL_LINE) && kind !== null
 }
 
 /** Whether the lab's last cluster has a violation, and its run folder the record of it. */

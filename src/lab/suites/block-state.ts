@@ -143,7 +143,8 @@ export class BlockState {
     }
     const note = answer.note === undefined || answer.status === 'ok' ? '' : `; note: ${answer.note}`
     // If `expect` or `check` answers `unknown`, the block's status is `unknown`, not `failed`.
-    const status = (answer.status === 'unknown' && isVerdict) || isStalled ? 'unknown' : 'failed'
+    const verdict = (answer.status === 'unknown' && isVerdict) || isStalled ? 'unknown' : 'failed'
+    const status = answer.lacksProgram === true ? 'environment' : verdict
     if (this.#wouldRecord(status)) {
       this.#failedCommand = result
       this.#isStalled = isStalled

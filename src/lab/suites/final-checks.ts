@@ -17,7 +17,7 @@ import type { Lab } from '../lab.ts'
 import type { ParsedCommand } from '../language/command-ast.ts'
 import type { LabRun } from '../language/lab-file/lab-file-types.ts'
 import type { Run } from '../run/run.ts'
-import { noteBrokenRules } from './result-notes.ts'
+import { noteBrokenRules, noteLogs } from './result-notes.ts'
 import { allowStatedDivergence, statedDivergenceOf } from './stated-divergence.ts'
 
 /** The timeout of each check, and of all `always` rules together. A check that reaches a verdict needs far less. */
@@ -90,6 +90,7 @@ export async function runFinalChecks(
   await runWithTimeout('always', async () => (await lab.always.finish({ patient: true })).map(alwaysResultToCheck))
   await lab.session.warnOfUntested(run)
   noteBrokenRules(run, lab.session)
+  noteLogs(run, lab.session)
   // The report needs the messages of the lab's last operations, which no periodic sample has yet.
   if (!signal.aborted) await run.sceneTracker.catchUp()
   return results

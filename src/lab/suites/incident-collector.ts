@@ -1,6 +1,7 @@
 /** Collects what happened while a lab ran: stalls, node exits, unexpected outages, verdicts and datagrams dropped by the host. */
 
 import { appIds } from '../../protocol/application/app-spec.ts'
+import { fatalLineOf } from '../../protocol/fatal-line.ts'
 import type { HostLoss, Incident, NamedVerdict, Stall } from '../../report/result.ts'
 import type { LabEvent } from '../answer-types.ts'
 import { withNestedCommands } from '../language/command-ast-queries.ts'
@@ -64,16 +65,30 @@ export class IncidentCollector {
   #onEvent(run: Run, event: LabEvent): void {
     const { type, text = type } = event
     if (type === 'exit') this.#onExit(run, event)
+    if (type === 'node') this.#onNodeEvent(run, event)
     if (type === 'host-loss') this.#addHostLoss(String(event.where), Number(event.datagrams))
     if (type === 'finding') this.#addIncident({ kind: 'finding', text, explained: explainFinding(run, this.#excusesBug) })
   }
 
-  #onExit(run: Run, { type, text = type, node, reason }: LabEvent): void {
+  #onNodeEvent(run: Run, event: LabEvent): void {
+    const signature = run.mode.driver === undefined ? undefined : fatalLineOf(event)?.signature
+    if (signature === undefined || event.text === undefined) return
+    const explained = run.damaged.get(String(event.node)) ?? null
+    const isKnown = this.incidents.some((known) => known.signature === signature && known.explained === explained)
+    if (!isKnown) this.#addIncident({ kind: 'log', text: event.text, signature, explained })
+  }
+
+  #onExit(run: Run, event: LabEvent): void {
+    const { type, text = type, node, reason } = event
+    const signature = fatalLineOf(event)?.signature
     const id = String(node)
     const isApplication = run.mode.driver !== undefined && appIds(run.settings).includes(id)
     const lastFault = isApplication ? run.lastFault : null
     const explained = this.#explainExit(run, id, reason === 'halted')
-    this.#addIncident({ kind: 'death', text, explained, ...(lastFault !== null && { lastFault }) }, isApplication)
+    this.#addIncident(
+      { kind: 'death', text, explained, ...(signature !== undefined && { signature }), ...(lastFault !== null && { lastFault }) },
+      isApplication,
+    )
   }
 
   #addHostLoss(where: string, datagrams: number): void {

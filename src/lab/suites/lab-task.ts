@@ -20,6 +20,8 @@ export interface LabTaskOptions {
   readonly baseDir?: string | undefined
   /** Protects the run folders from pruning. The caller must release every folder of each lab, including those left by `reset`. */
   readonly holdFolders?: boolean | undefined
+  /** The folder at which the paths of every lab begin. Default: that of its file. */
+  readonly labDir?: string | undefined
   /** Whether to report each command and each answer. */
   readonly verbose?: boolean | undefined
 }

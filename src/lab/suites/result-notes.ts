@@ -1,8 +1,10 @@
 /** The notes of a lab's result: those of its commands, and those that only the whole run can give. */
+
 import { INVARIANTS_CHECK } from '../../protocol/mode-checks.ts'
 import { failedCommand } from '../../report/formats/reporter-phrases.ts'
 import type { CaseResult, CheckResult } from '../../report/result.ts'
 import type { LabNote } from '../../report/warning.ts'
+import { plural } from '../../util/plural.ts'
 import type { Run } from '../run/run.ts'
 import type { Session } from '../session.ts'
 
@@ -10,6 +12,7 @@ export type SessionNotes = Pick<Session, 'notes' | 'addedWaits'>
 
 /** A shorter wait would be shown as 0.0s. */
 const SHORTEST_NAMED_MS = 50
+const MAX_QUOTED_CHARACTERS = 400
 
 export function notesOfResult(session: SessionNotes, cases: readonly CaseResult[], checks: readonly CheckResult[]): readonly LabNote[] {
   return [...session.notes, ...addedWaitsNote(session, cases, checks)]
@@ -28,6 +31,20 @@ export function noteBrokenRules({ checked, sceneTracker, options }: Run, { broke
     const isReported = violated.some((name) => (name === INVARIANTS_CHECK) === isInvariant)
     if (!isReported) notes.unshift({ code: 'rule-broken', message: `the rule "${rule}" was broken, but no check asked for it: ${why}` })
   }
+}
+
+/** Notes what a reader of the programs' logs must know: that they may have secrets, or have alarming lines. */
+export function noteLogs({ driver: { alarmingLines }, credentials }: Run, { notes }: Session): void {
+  for (const [path, why] of credentials.unreadFiles)
+    notes.push({
+      code: 'unmasked-file',
+      message: `the values of ${path} are not masked, since ${why}. Read the results before you share them`,
+    })
+  if (alarmingLines === undefined) return
+  const { count, node, first } = alarmingLines
+  const found = `the logs have ${plural(count, 'line')} with a word such as CRITICAL, panic or assertion`
+  const advice = 'To fail the lab on such lines, list them under "fatal" in the service file'
+  notes.push({ code: 'alarming-log', message: `${found}. ${advice}. The first is from ${node}: ${first.slice(0, MAX_QUOTED_CHARACTERS)}` })
 }
 
 /** A wait that the author did not write may be the reason for a failure. */

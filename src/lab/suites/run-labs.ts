@@ -326,10 +326,10 @@ export function runOptionsForLab(
     baseDir,
     holdFolders,
     course,
-  }: Pick<RunLabsRequest, 'seed' | 'bin' | 'binModes' | 'patience' | 'realTime' | 'baseDir' | 'holdFolders' | 'course'>,
+    labDir = labFolderOf(source.file),
+  }: Pick<RunLabsRequest, 'labDir' | 'seed' | 'bin' | 'binModes' | 'patience' | 'realTime' | 'baseDir' | 'holdFolders' | 'course'>,
 ): RunOptions {
   const mode = modeOf(source, labRun)
-  const labDir = labFolderOf(source.file)
   const ofFlags = [
     ...(seed === null ? [] : [{ name: 'seed', value: seed }]),
     ...(bin !== undefined && takesBin(mode) && binModes?.includes(mode.name) !== false

@@ -27,7 +27,7 @@ import type { LabSource } from './lab-loader.ts'
 import { requestSummaryOf } from './request-summary.ts'
 import { judgeBeforeReset } from './reset-checks.ts'
 import { credentialsOfLab, writeLabText } from './result-files.ts'
-import { noteBrokenRules } from './result-notes.ts'
+import { noteBrokenRules, noteLogs } from './result-notes.ts'
 import { type ServerResult, serverResultOf } from './server-result.ts'
 import {
   type ApplicationResult,
@@ -173,6 +173,7 @@ class SuiteRunner {
     lab.beforeReset = async (scope) => {
       if (this.#options.source.lab.checks) await this.#judgeBeforeReset(scope)
       noteBrokenRules(scope.run, scope.session)
+      noteLogs(scope.run, scope.session)
     }
     try {
       await waitUntilReady(lab, this.#stopping.signal)

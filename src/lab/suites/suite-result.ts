@@ -12,6 +12,7 @@ import { type LabWarning, warningsOfFile } from '../../report/warning.ts'
 import { shellQuote } from '../../util/io/command-hint.ts'
 import { withDiagnoses } from '../diagnosis/diagnose.ts'
 import type { Evidence } from '../diagnosis/evidence.ts'
+import { actionWarnings } from '../exercised/chaos-coverage.ts'
 import { applicationWarnings, scriptWarnings } from '../exercised/script-warnings.ts'
 import { countCrashes, databaseOutages, tallyWrites } from '../expect/application-facts.ts'
 import { lossCausesOf } from '../expect/failover-losses.ts'
@@ -73,6 +74,7 @@ export function buildSuiteResult(input: SuiteResultInput): SuiteResult {
     ...scriptWarnings(labRun),
     ...applicationWarnings(run.mode, run.settings),
     ...input.warnings,
+    ...actionWarnings(exercised?.chaos),
     ...blocks.flatMap((block) => block.warnings),
   ])
   const cases = blocks.map((block) => block.result(witness.stalls))

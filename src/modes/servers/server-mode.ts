@@ -1,5 +1,6 @@
 /** Builds what the modes with real servers (etcd, Redis, PostgreSQL, a user's service) have in common. */
 
+import { FATAL_LINE_EVENT } from '../../protocol/fatal-line.ts'
 import { DEFAULT_LEADER_LABELS } from '../../protocol/leader-labels.ts'
 import type { GlossaryEntry, LeaderLabels, Mode, ModeBanner, SettingSpec, Settings } from '../../protocol/mode.ts'
 import type { ChaosProfile } from '../../protocol/mode-chaos.ts'
@@ -14,7 +15,9 @@ import { type ServerColumn, serverStatusRow, serverSubjects, summarizeServers } 
 type Capability = 'topology' | 'faults' | 'health' | 'data' | 'load'
 
 /** What a system has in place of the defaults. Each member of a capability replaces the default of that member alone. */
-type Overrides = Partial<Pick<Mode, 'source' | 'presets' | 'operations' | 'commands' | 'checks' | 'observers' | 'validateSettings'>> & {
+type Overrides = Partial<
+  Pick<Mode, 'source' | 'presets' | 'operations' | 'commands' | 'checks' | 'observers' | 'membership' | 'validateSettings'>
+> & {
   readonly [Name in Capability]?: Partial<NonNullable<Mode[Name]>>
 }
 
@@ -101,14 +104,14 @@ function modeOfServers(spec: Omit<ServerModeSpec, 'app'>): Mode {
     ...own,
     subjects: [...serverSubjects(labels, columns), ...(own.subjects ?? [])],
     topology: { defaultNodeCount: 3, ...(labels !== null && { leaderLabels: labels }), ...own.topology },
-    faults: { refused: { ...REFUSED_FAULTS, ...own.faults?.refused }, transport: 'tcp' },
+    faults: { ...own.faults, refused: { ...REFUSED_FAULTS, ...own.faults?.refused }, transport: 'tcp' },
     health: {
       predict: needsMajority ? predictMajorityHealth : predictHealth,
       ...(needsMajority && { faultTolerance: (nodes: number) => nodes - majorityOf(nodes) }),
       summarize: (nodes) => summarizeServers(labels, nodes),
       ...own.health,
     },
-    data: { ...own.data, unsupported: { ...FIXED_MEMBERS, ...own.data?.unsupported } },
+    data: { ...own.data, unsupported: { ...(own.membership === undefined && FIXED_MEMBERS), ...own.data?.unsupported } },
     chaos: (given, nodes) => {
       const maintenance = nodes > 1 && own.operations?.includes('switchover') ? [{ command: 'switchover' }] : []
       return { usesHighestRate: true, onRequest: UNPROMISED_DAMAGE, maintenance, ...chaos?.(given) }
@@ -124,7 +127,8 @@ function modeOfServers(spec: Omit<ServerModeSpec, 'app'>): Mode {
       glossary,
       statusRow: (node, nodes) => serverStatusRow(columns, node, nodes),
       createView: () => drawStderrView,
-      describeEvent: (node, { type, text, term }) => {
+      describeEvent: (node, { type, text, term, line, isUpdate }) => {
+        if (type === FATAL_LINE_EVENT) return isUpdate === true ? null : `${node} logged: ${String(line)}`
         if (type === 'problem') return `warning: ${String(text)}`
         if (type !== labels?.event) return null
         return `${node} is the ${labels.lead}${typeof term === 'number' ? `, ${labels.term} ${term}` : ''}`

@@ -1,6 +1,7 @@
 /** Reads the keys of a service file that describe nodes: at the top level, or for each entry of `roles`. */
 
 import { excerpt, type Field } from '../../util/yaml-reader.ts'
+import { readOperator } from './operator-reader.ts'
 import { DEFAULT_WITHIN_MS, readAwaitedProbe, readProbe } from './probe-reader.ts'
 import {
   type AwaitedProbe,
@@ -25,7 +26,7 @@ import { optionalKeys, readInteger, readPorts, readWithin, readWords } from './v
 /** The keys that a role takes from the top level unless it has its own. */
 const INHERITED_KEYS = [
   ...['ports', 'peers', 'members', 'start', 'install', 'env', 'files', 'init'],
-  ...['ready', 'health', 'leader', 'leaders', 'settled', 'promote', 'switchover'],
+  ...['ready', 'health', 'leader', 'leaders', 'settled', 'promote', 'switchover', 'actions', 'leave', 'join'],
 ]
 export const NODE_KEYS = ['nodes', 'setup', ...INHERITED_KEYS]
 const ROLE_KEYS = [...NODE_KEYS, 'after']
@@ -159,6 +160,7 @@ function readRole(
         ? command(field)
         : field.fail('the key "switchover" needs a leader probe to detect when the new leader has taken over. Add the key "leader"'),
     ),
+    ...readOperator(fields, scopes.action),
     ready,
     health: optional('health', probe) ?? ready,
     leader: optional('leader', probe),

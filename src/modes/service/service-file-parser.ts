@@ -12,9 +12,10 @@ import { NAME, NAME_RULE, optionalKeys } from './value-reader.ts'
 
 export const SERVICE_KEYS = [
   ...['name', ...NODE_KEYS, 'roles', 'client-role', 'settings', 'app', 'version'],
-  ...['client', 'operations', 'check', 'final-reads', 'write', 'read', 'survives', 'failover-time', 'chaos'],
+  ...['client', 'operations', 'check', 'final-reads', 'write', 'read', 'survives', 'failover-time', 'chaos', 'fatal'],
 ]
 const MAX_SETTINGS = 8
+const MAX_FATAL_PATTERNS = 32
 /** The settings of every service, and the keys of a lab's front matter. */
 const TAKEN_SETTINGS = [
   ...['mode', 'nodes', 'seed', 'sync', 'preset', 'bug', 'bug-on', 'bin', 'keep-data', 'app'],
@@ -43,6 +44,7 @@ export function parseServiceFile(text: string, naming: ServiceNaming): ServiceSp
   const survives = optional('survives', readSurvives)
   const failoverMs = optional('failover-time', readFailoverTime)
   const chaos = optional('chaos', readChaos)
+  const fatal = optional('fatal', readFatalPatterns)
   return {
     name: optional('name', (field) => readName(field, naming)) ?? nameFromFile(naming),
     ...nodes,
@@ -56,8 +58,23 @@ export function parseServiceFile(text: string, naming: ServiceNaming): ServiceSp
     ...(survives !== null && { survives }),
     ...(failoverMs !== null && { failoverMs }),
     ...(chaos !== null && { chaos }),
+    ...(fatal !== null && { fatal }),
     ...(fields.has('app') && { app: optional('app', readApp) ?? {} }),
   }
+}
+
+function readFatalPatterns(field: Field): string[] {
+  const expected = `up to ${MAX_FATAL_PATTERNS} texts that a line of a log must not have, such as ["CRITICAL", "lost * entries"]`
+  const items = field.isList ? field.list(expected) : [field]
+  if (items.length > MAX_FATAL_PATTERNS) field.fail(`${field.label} takes ${expected}`)
+  return items.map((item) => {
+    const pattern = item.text(expected)
+    if (!/[^\s*]/.test(pattern) || pattern.includes('\n')) item.fail(`${field.label} takes ${expected}`)
+    // As a plain text, such a pattern would never match, and every lab would pass.
+    if (/^\^|\.\*|\\[bdsw.]|\w\|\w|\(\?i\)/.test(pattern))
+      item.fail(`${excerpt(pattern)} looks like a regular expression. Write each alternative as a plain text, with * for any characters`)
+    return pattern
+  })
 }
 
 function readName(field: Field, { reservedNames }: ServiceNaming): string {

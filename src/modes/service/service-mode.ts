@@ -44,6 +44,7 @@ export function serviceMode(source: ModeSource): Mode {
   const hasLeaders = rolesOf(spec).some(({ leader }) => leader !== null)
   const canPromote = rolesOf(spec).some(({ promote }) => promote !== null)
   const commands = [...(canPromote ? [PROMOTE] : []), ...(switchoverRoleOf(spec, rolesOf(spec)) ? [switchoverCommand('leader')] : [])]
+  const changesMembers = rolesOf(spec).some(({ memberChanges }) => memberChanges !== undefined)
   const plain = serverMode({
     name: spec.name,
     driver: 'service',
@@ -57,7 +58,9 @@ export function serviceMode(source: ModeSource): Mode {
     source,
     ...(spec.app !== undefined && { app: { ...spec.app, 'app-dir': appFolderOf(source, spec.app) } }),
     validateSettings: (_settings, nodes) => whyNotOn(spec, nodes),
-    operations: [...modeOperationsOf(spec), ...commands.map(({ name }) => name)],
+    operations: [...modeOperationsOf(spec), ...commands.map(({ name }) => name), ...(changesMembers ? ['leave', 'join'] : [])],
+    ...(changesMembers && { membership: {} }),
+    faults: { actions: [...new Set(rolesOf(spec).flatMap(({ actions = {} }) => Object.keys(actions)))] },
     commands: [...lockQueueCommands.filter(({ name }) => spec.operations.includes(name)), ...commands],
     checks: spec.checks,
     topology: { defaultNodeCount: spec.nodes },

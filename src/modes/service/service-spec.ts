@@ -35,6 +35,16 @@ export type ProbeSpec =
 /** A probe that the lab repeats until it succeeds or `withinMs` has passed. */
 export type AwaitedProbe = ProbeSpec & { readonly withinMs: number }
 
+export interface ActionSpec {
+  readonly command: CommandTemplate
+  readonly withinMs: number
+}
+
+export interface MemberChangeSpec extends ActionSpec {
+  /** Whether the node's server runs during the command. */
+  readonly needsServer: boolean
+}
+
 /** How to run and ask the nodes of one role. */
 export interface RoleSpec {
   readonly nodes: number
@@ -63,6 +73,9 @@ export interface RoleSpec {
   readonly promote: CommandTemplate | null
   /** Runs for the node that is to take over from the running leader. */
   readonly switchover?: CommandTemplate | null
+  /** What an operator does, by name. */
+  readonly actions?: Readonly<Record<string, ActionSpec>>
+  readonly memberChanges?: Readonly<Record<'leave' | 'join', MemberChangeSpec>>
   readonly ready: AwaitedProbe
   /** Whether a node can serve clients now. */
   readonly health: ProbeSpec
@@ -103,6 +116,8 @@ export interface ServiceSpec extends ServiceNodes {
   readonly operations: readonly string[]
   /** The names of the checkers that judge a run. */
   readonly checks: readonly string[]
+  /** The patterns of the log lines that fail a lab. A `*` stands for any text. */
+  readonly fatal?: readonly string[]
   readonly survives?: readonly FaultKind[]
   readonly failoverMs?: number
   readonly chaos?: ServiceChaos

@@ -9,7 +9,7 @@ export interface Scope {
   readonly refusals: ReadonlyMap<string, string>
 }
 
-export type Scopes = Readonly<Record<'node' | 'entry' | 'client', Scope>>
+export type Scopes = Readonly<Record<'node' | 'action' | 'entry' | 'client', Scope>>
 
 export interface Vocabulary {
   readonly portNames: readonly string[]
@@ -20,7 +20,7 @@ export interface Vocabulary {
   readonly lists: ReadonlyMap<string, boolean>
 }
 
-/** Returns the placeholders of a node's own templates, of an entry of `peers` or `members`, and of the client's command. */
+/** Returns the placeholders of a node's own templates, of an action, of an entry of `peers` or `members`, and of the client's command. */
 export function scopesOf({ portNames, settingNames, hasRoles, lists }: Vocabulary): Scopes {
   const everywhere = ['nodes', 'password', ...portNames.map((name) => `port.${name}`), ...settingNames.map((name) => `setting.${name}`)]
   const identity = ['name', 'index', 'front', ...(hasRoles ? ['role'] : [])]
@@ -31,15 +31,19 @@ export function scopesOf({ portNames, settingNames, hasRoles, lists }: Vocabular
     const example = role === undefined ? `{port.${portNames.at(-1)}}` : '{port.NAME}'
     return `${role === undefined ? 'the file' : `the role ${role}`} has no key ${key}. Add one, as in ${key}: "{front}:${example}"`
   }
+  const ofActions = ['number', ...['name', 'index', 'real', 'front', 'dir'].map((name) => `other.${name}`)]
+  const node: Scope = {
+    names: [...identity, 'real', 'dir', ...everywhere, ...listsThat(true)],
+    refusals: new Map([
+      ['pair', 'this placeholder is the address of another node. Use it only under the key "peers" or "members"'],
+      ['addresses', 'this placeholder works only in the client command. Use {members}'],
+      ...refuse(listsThat(false), whyNoList),
+      ...refuse(ofActions, () => 'this placeholder works only under the keys "actions", "leave" and "join"'),
+    ]),
+  }
   return {
-    node: {
-      names: [...identity, 'real', 'dir', ...everywhere, ...listsThat(true)],
-      refusals: new Map([
-        ['pair', 'this placeholder is the address of another node. Use it only under the key "peers" or "members"'],
-        ['addresses', 'this placeholder works only in the client command. Use {members}'],
-        ...refuse(listsThat(false), whyNoList),
-      ]),
-    },
+    node,
+    action: { ...node, names: [...node.names, ...ofActions] },
     entry: {
       names: [...identity, 'pair', ...everywhere],
       refusals: new Map([['real', 'nodes would connect to each other directly, so no network fault would affect them. Use {front}']]),

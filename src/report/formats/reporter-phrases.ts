@@ -74,6 +74,7 @@ export function stallLines(stalls: readonly Stall[]): readonly string[] {
 }
 
 export function incidentTitle({ kind }: Incident): string {
+  if (kind === 'log') return 'no log has a fatal line'
   return kind === 'death' ? 'no node dies by itself' : 'no worse than the faults allow'
 }
 

@@ -44,7 +44,7 @@ export function describeExercised({ faults, chaos, succeeded: { before, during, 
 export function chaosCoverageLines({ suites, omitted }: Pick<RunResult, 'suites' | 'omitted'>): readonly string[] {
   const all = [...suites.map(({ exercised }) => exercised?.chaos), omitted?.chaos].filter((one) => one !== undefined)
   if (all.length === 0) return []
-  const { struck, idle = {}, excluded, onRequest = [], longestMs = {}, failovers = 0, turns = 0 } = all.reduce(joinCoverage)
+  const { struck, idle = {}, excluded, onRequest = [], longestMs = {}, failovers = 0, turns = 0, actions = {} } = all.reduce(joinCoverage)
   const counted = (counts: ChaosCoverage['struck']): string[] =>
     FAULT_KINDS.flatMap((kind) => (kind in counts ? `${kind} ${counts[kind]}` : []))
   const longest = FAULT_KINDS.flatMap((kind) => (kind in longestMs ? `${kind} ${((longestMs[kind] ?? 0) / 1000).toFixed(1)} s` : []))
@@ -55,6 +55,7 @@ export function chaosCoverageLines({ suites, omitted }: Pick<RunResult, 'suites'
     'the longest of each kind': longest,
     // Results of earlier versions have neither durations nor failovers.
     'failovers seen': longest.length === 0 ? [] : [failovers === 0 ? NO_FAILOVER : String(failovers)],
+    'actions that succeeded': Object.entries(actions).map(([name, { runs, successes }]) => `${name} ${successes} of ${runs}`),
     'turns in which one node after another was the victim': turns === 0 ? [] : [String(turns)],
     'faults that found no unsynced data to drop, as is usual if each write is synced': counted(idle),
     'not tried, but possible with other seeds or flags': untried.filter((kind) => !(kind in excluded)),

@@ -4,7 +4,7 @@ import type { DependencyCycle, Verdict } from '../../checkers/checker.ts'
 import type { Evidence } from '../../checkers/evidence.ts'
 import { asJsonObject, parseJsonObject } from '../../util/io/json-lines.ts'
 import { boolean, fields, isObject, list, nullable, number, oneOf, optional, recordOf, text } from '../../util/schema.ts'
-import type { ChaosCoverage, Exercised, StruckFault } from '../exercised.ts'
+import type { ActionCount, ChaosCoverage, Exercised, StruckFault } from '../exercised.ts'
 import type { LoadShortfall } from '../load-shortfall.ts'
 import type {
   Allowance,
@@ -98,6 +98,7 @@ export const isChaosCoverage = fields<ChaosCoverage>({
   longestMs: optional(recordOf(number)),
   failovers: optional(number),
   turns: optional(number),
+  actions: optional(recordOf(fields<ActionCount>({ runs: number, successes: number, lastError: optional(text) }))),
 })
 
 const exercised = fields<Exercised>({
@@ -177,7 +178,14 @@ export const isSavedResult = fields<SavedResult>({
   ribbon: list(fields<HealthSpan>({ state: oneOf('healthy', 'degraded', 'unhealthy'), ms: number })),
   stalls: list(stall),
   incidents: list(
-    fields<Incident>({ time: number, kind: oneOf('death', 'finding'), text, explained: nullable(text), lastFault: optional(text) }),
+    fields<Incident>({
+      time: number,
+      kind: oneOf('death', 'log', 'finding'),
+      signature: optional(text),
+      text,
+      explained: nullable(text),
+      lastFault: optional(text),
+    }),
   ),
   dilation: optional(fields<Dilation>({ waitedMs: number, pace: number, reachedFloor: optional(boolean) })),
   hostLoss: list(fields<HostLoss>({ where: text, datagrams: number })),

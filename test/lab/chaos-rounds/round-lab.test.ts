@@ -201,8 +201,8 @@ test("flags replace the service file's choices, in every part", async () => {
 const heldOf = (round) => startsOf(round, 'chaos').flatMap(({ kinds, holdMs }) => (holdMs === undefined ? [] : `${kinds} ${holdMs}`))
 
 test.each([
-  ['failover-time: 60s', {}, ['partition 122000', 'sleep 122000']],
-  ['failover-time: 60s', { failoverMs: 4000 }, ['partition 10000', 'sleep 10000']],
+  ['failover-time: 60s', {}, ['partition 122000', 'sleep 122000', 'kill 122000']],
+  ['failover-time: 60s', { failoverMs: 4000 }, ['partition 10000', 'sleep 10000', 'kill 10000']],
   ['failover-time: 4s', { faults: ['kill', 'disconnect'] }, ['kill 10000']],
   ['failover-time: 4s\nnodes: 1', {}, []],
 ])('a round of a service with %j and the choices %j has the long faults %j', async (lines, choices, expected) => {
@@ -213,9 +213,12 @@ test.each(['', 'kinds=loss,kill', 'kinds=kill victims=all', 'kinds=kill with=del
   expect(parseLine(`chaos start faults=auto hold=9s ${options}`, { mode: await loadMode('raft') }).ok).toBe(false)
 })
 
-test('a failover time changes no other fault of a round, and lengthens its time for recovery', async () => {
+test('a failover time adds faults that follow it, changes no other, and lengthens its time for recovery', async () => {
   const [[plain], [timed]] = await Promise.all(['', 'failover-time: 60s'].map((lines) => rounds(serviceFile(lines), {}, 1)))
-  expect(startsOf(timed, 'chaos').filter(({ holdMs }) => holdMs === undefined)).toEqual(startsOf(plain, 'chaos'))
+  expect(startsOf(timed, 'chaos').filter(({ holdMs, failoverMs }) => (holdMs ?? failoverMs) === undefined)).toEqual(
+    startsOf(plain, 'chaos'),
+  )
+  expect(startsOf(timed, 'chaos').flatMap(({ failoverMs }) => failoverMs ?? [])).toEqual([60_000])
   expect(new Set(timed.text.match(/expect recovered.*/g))).toEqual(new Set(['expect recovered within 180s']))
 })
 

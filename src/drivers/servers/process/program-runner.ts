@@ -43,6 +43,8 @@ export interface StartOptions {
   isWanted?(): boolean
   onOutput?(chunk: Buffer): void
   onStdout?(chunk: Buffer): void
+  /** Receives the decoded output, with the index of its stream. */
+  onText?(text: string, stream: number): void
 }
 
 export interface ProgramRunnerOptions extends Pick<LauncherContext, 'start' | 'prefix' | 'watchdog'> {
@@ -115,6 +117,7 @@ export class ProgramRunner {
       isWanted = () => true,
       onOutput,
       onStdout,
+      onText,
     }: StartOptions = {},
   ): Promise<RunningProgram> {
     const { start, prefix, watchdog, folders, cleaner } = this.#options
@@ -162,6 +165,7 @@ export class ProgramRunner {
         tails.output = (tails.output + text).slice(-MAX_OUTPUT_CHARACTERS)
         if (stream === child.stdout) tails.stdout = (tails.stdout + text).slice(-MAX_OUTPUT_CHARACTERS)
         if (isQuery) return
+        onText?.(text, at)
         log(labeller === undefined ? chunk : Buffer.from(labeller.add(text)))
         if (stream === child.stdout) onStdout?.(chunk)
         stream.pause()
@@ -187,7 +191,11 @@ export class ProgramRunner {
   }
 
   /** Runs a tool to its end. See `ServerHost.run`. */
-  async run(id: EndpointId, command: Command, { timeoutMs = TOOL_TIMEOUT_MS, isQuery = false }: RunOptions = {}): Promise<CommandResult> {
+  async run(
+    id: EndpointId,
+    command: Command,
+    { timeoutMs = TOOL_TIMEOUT_MS, isQuery = false, signal }: RunOptions = {},
+  ): Promise<CommandResult> {
     const endToolRun = this.#options.relay.shortConnections.addToolRun()
     const program = await this.start(id, command, { isQuery }).catch((error: unknown) => {
       endToolRun()
@@ -198,7 +206,11 @@ export class ProgramRunner {
       isLate = true
       void program.tree.kill()
     }, timeoutMs)
+    const kill = (): void => void program.tree.kill()
+    if (signal?.aborted) kill()
+    signal?.addEventListener('abort', kill)
     const exit = await program.exited
+    signal?.removeEventListener('abort', kill)
     clearTimeout(timer)
     endToolRun()
     if (exit.code === 0 || isQuery) return { code: exit.code, stdout: exit.stdout, output: exit.output }

@@ -23,6 +23,7 @@ export function findServicePrograms(
   const servers = fixedNamesOf(roles.map(({ start }) => start))
   const tools = fixedNamesOf([
     ...roles.flatMap(({ init, setup, promote, switchover = null }) => [init, setup, promote, switchover]),
+    ...roles.flatMap(({ actions, memberChanges }) => Object.values({ ...actions, ...memberChanges }).map(({ command }) => command)),
     ...probes.map((probe) => (probe?.kind === 'run' ? probe.command : null)),
     spec.setup,
     spec.client,

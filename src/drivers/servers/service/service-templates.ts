@@ -10,6 +10,7 @@ import {
 import { assert } from '../../../protocol/assert.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { fillPlaceholders } from '../../../util/placeholders.ts'
+import type { ActionRequest } from '../../operator.ts'
 import type { Command, ServerHost } from '../types.ts'
 import { findServicePrograms } from './service-programs.ts'
 
@@ -45,9 +46,18 @@ export class ServiceTemplates {
     return 'hex' in template ? Buffer.from(template.hex, 'hex') : Buffer.from(this.text(template.text, id))
   }
 
-  nodeCommand(template: CommandTemplate, id: EndpointId): Command {
+  nodeCommand(template: CommandTemplate, id: EndpointId, fill = (word: string) => this.text(word, id)): Command {
     const env = Object.fromEntries(Object.entries(this.roleOf(id).env).map(([name, value]) => [name, this.text(value, id)]))
-    return this.#command(template, (word) => this.text(word, id), env)
+    return this.#command(template, fill, env)
+  }
+
+  actionCommand(template: CommandTemplate, { node, other, number }: ActionRequest): Command {
+    const lookUp = (name: string): string => {
+      const [kind, detail = ''] = name.split('.')
+      if (kind === 'number') return String(number)
+      return kind === 'other' ? this.#valueOf(detail, other, node) : this.#valueOf(name, node, node)
+    }
+    return this.nodeCommand(template, node, (word) => fillPlaceholders(word, lookUp))
   }
 
   /** `own` has the client's folder, and its addresses of `servers`. The ports are those of the first role that clients call. */

@@ -1,4 +1,5 @@
 /** Runs a user's own service, as its service file describes it, under the server driver. */
+
 import { mkdir } from 'node:fs/promises'
 import { dirname, join, resolve } from 'node:path'
 import {
@@ -19,6 +20,7 @@ import { switchover } from '../switchover.ts'
 import type { ClientContext, Command, MemberStatus, Outcome, ServerHost, ServerSystem, Session } from '../types.ts'
 import { ClientPool } from './client-pool.ts'
 import { READ_OPERATIONS } from './client-request.ts'
+import { serviceOperator } from './service-operator.ts'
 import { ServiceProbes } from './service-probes.ts'
 import { ServiceTemplates } from './service-templates.ts'
 
@@ -35,6 +37,7 @@ export function createServiceSystem(host: ServerHost): ServerSystem {
   const { version } = spec
   const { roles, servers } = templates
   const probes = new ServiceProbes(host, templates)
+  const operator = serviceOperator(host, templates, provision)
   /** The nodes whose leader probe holds, in the order in which it began to. */
   const claimants = new Set<EndpointId>()
   const roleSetups = new Map<AssignedRole, Promise<void>>()
@@ -42,6 +45,12 @@ export function createServiceSystem(host: ServerHost): ServerSystem {
   let clients: ClientPool | undefined
   /** Until `setup` has joined the nodes, each may take itself for a leader. */
   let isSetUp = false
+
+  async function provision(id: EndpointId): Promise<void> {
+    const { files, init } = templates.roleOf(id)
+    for (const [path, template] of Object.entries(files)) await host.writeFile(id, path, templates.text(template, id))
+    if (init !== null) await host.run(id, templates.nodeCommand(init, id))
+  }
 
   async function addressFor(client: ClientContext, node: EndpointId): Promise<string> {
     const address = await client.addressOf(node, templates.roleOf(node).clientPort)
@@ -136,15 +145,15 @@ export function createServiceSystem(host: ServerHost): ServerSystem {
     ...(spec.roles !== undefined && { nodePorts: (id) => templates.roleOf(id), servesClients: (id) => servers.includes(id) }),
     usesPairAddresses: roles.some(({ peers, members }) => uses([peers ?? '', members ?? ''], 'pair')),
     mayBypassRelay: true,
+    operator,
+    fatalPatterns: spec.fatal ?? [],
     readOperations: READ_OPERATIONS,
     readyTimeoutMs: Math.max(...roles.map(({ ready }) => ready.withinMs)),
 
     async prepare(id, { isEmpty, isClusterStart }) {
-      const { after, files, init } = templates.roleOf(id)
+      const { after } = templates.roleOf(id)
       if (isClusterStart) await Promise.all(roles.filter(({ name }) => after.includes(name)).map(setUp))
-      if (!isEmpty) return
-      for (const [path, template] of Object.entries(files)) await host.writeFile(id, path, templates.text(template, id))
-      if (init !== null) await host.run(id, templates.nodeCommand(init, id))
+      if (isEmpty) await provision(id)
     },
 
     command: (id) => templates.nodeCommand(templates.roleOf(id).start, id),
@@ -171,7 +180,7 @@ export function createServiceSystem(host: ServerHost): ServerSystem {
     },
 
     route({ id, reachable }, operation, previous) {
-      const usable = reachable.filter((node) => servers.includes(node) && host.isLive(node))
+      const usable = reachable.filter((node) => servers.includes(node) && host.isLive(node) && !operator.absent.has(node))
       if (isUserClient(id)) return newestLeader(host, usable)
       // The clients of a load spread over the nodes, so that a follower that answers wrongly is noticed. One that stayed with its node
       // would never test a session guarantee.

@@ -18,6 +18,7 @@ import type { ActiveChaos } from '../../run/run-interface.ts'
 import { scheduleChange } from '../changes.ts'
 import { type CommandScope, endingHint } from '../command-context.ts'
 import { type CommandOutcome, fail, ok, Refusal, refused } from '../command-outcome.ts'
+import { clusterSize } from './auto/cluster-roles.ts'
 import { systemLimitsOf } from './auto/system-limits.ts'
 import { type ChaosOptions, isFaultPossible } from './chaos-planner.ts'
 import { type ChaosLineExecutor, type ChaosLoop, ChaosRunner } from './chaos-runner.ts'
@@ -76,7 +77,7 @@ async function autoFaultLoop({ run, session }: CommandScope, options: AutoFaultO
   const { injectAutoFaults } = await import('./auto/planner.ts')
   const { mode, settings, cluster } = run
   const named = [...(options.kinds ?? []), ...(options.alongside ?? [])]
-  const { excluded } = systemLimitsOf(mode, settings, cluster.ids.length, named)
+  const { excluded } = systemLimitsOf(mode, settings, clusterSize(run), named)
   const unfit = named.find((kind) => excluded[kind] !== undefined)
   if (unfit !== undefined) throw new Refusal(`chaos cannot use the kind "${unfit}" here: ${excluded[unfit]}`)
   const mayCutPower = mode.driver !== undefined && options.kinds !== undefined && excluded.powercut === undefined

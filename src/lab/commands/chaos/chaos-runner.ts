@@ -56,6 +56,14 @@ export class ChaosRunner implements ActiveChaos {
     this.#stopping.abort()
   }
 
+  /** Executes an operator's command, which may fail, and counts it under `action`. Resolves to whether it succeeded. */
+  async act(action: string, command: string): Promise<boolean> {
+    if (this.#cancelled) return false
+    const { ok, text } = await this.#executeLine(command)
+    this.run.events.emit('chaos', undefined, { action, ...(!ok && { error: text }) })
+    return ok
+  }
+
   /** Executes a fault's command. Returns the function that undoes it, or null if the command did not succeed. */
   async inject(command: string, undo?: CommandParts): Promise<Undo | null> {
     const { ok, isUnknown } = await this.#executeLine(command)

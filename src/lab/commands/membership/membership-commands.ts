@@ -1,4 +1,5 @@
 /** Dispatches the membership commands, and executes `join` for ring membership: starts a process and asks a seed node to admit it. */
+
 import type { EndpointId, OperationResult } from '../../../protocol/machine.ts'
 import type { MembershipCommand } from '../../language/command-ast.ts'
 import { addNode } from '../../run/membership/node-lifecycle.ts'
@@ -17,12 +18,14 @@ import {
   unconfirmedChange,
 } from './membership-helpers.ts'
 import { executeLeave, executeRemove } from './ring-leave.ts'
+import { executeServiceMembership } from './service-membership.ts'
 
 /** Timeout of `join` on a ring. It covers only the membership change; the data transfer follows after the acknowledgement. */
 const JOIN_TIMEOUT_MS = 10_000
 const MAX_SEEDS = 3
 
 export function executeMembership(scope: CommandScope, command: MembershipCommand): Promise<CommandOutcome> {
+  if (scope.run.driver.operator !== undefined) return executeServiceMembership(scope, command)
   if (scope.run.mode.membership?.isInLog === true) return executeLogBasedMembership(scope, command)
   switch (command.name) {
     case 'join':

@@ -3,12 +3,21 @@
 import { MAX_TRANSACTION_KEYS, WHOLE_TRANSACTIONS } from '../../../models/transactions.ts'
 import { namesMode } from '../../../modes/mode-table.ts'
 import type { Mode } from '../../../protocol/mode.ts'
-import { BACKGROUND_KINDS, CRASH_KINDS, FAULT_KINDS, type FaultKind, HELD_KINDS, VICTIM_CHOICES } from '../../../protocol/mode-chaos.ts'
+import {
+  BACKGROUND_KINDS,
+  CRASH_KINDS,
+  FAILOVER_TIME_MS,
+  FAULT_KINDS,
+  type FaultKind,
+  HELD_KINDS,
+  VICTIM_CHOICES,
+} from '../../../protocol/mode-chaos.ts'
 import { CHAOS_FAULTS, type CommandBody, DEFAULT_CHAOS_FAULTS } from '../command-ast.ts'
 import { modesOf } from '../parse-context.ts'
 import type { ArgumentCursor } from '../parser/argument-cursor.ts'
 import { reject } from '../parser/parse-errors.ts'
 import { allSettings, MAX_NODES, readSetting, requireMode } from '../setting-parser.ts'
+import { whyUnknownAction } from './action-syntax.ts'
 import { type CommandDefinition, type CommandForm, inGroup, plainCommand } from './command-definition.ts'
 import { type ArgSpec, type OptionSpec, TIME_LIMIT_OPTION } from './command-spec.ts'
 import { diskCommand } from './disk-syntax.ts'
@@ -17,7 +26,7 @@ import { optionsBesidesTimeLimit, withTimeLimitOption } from './time-limit-synta
 import { isolationOption } from './transaction-syntax.ts'
 
 const NODES: ArgSpec = { kind: 'nodes' }
-const AUTO_OPTIONS = ['kinds', 'with', 'victims']
+const AUTO_OPTIONS = ['kinds', 'with', 'victims', 'failover', 'actions']
 const LOAD_OPERATIONS = ['put', 'get', 'del', 'cas', 'add', 'mul', 'append']
 /** The default operation weights of `load`, filtered by what the mode supports. */
 const DEFAULT_MIX: readonly (readonly [string, number])[] = [
@@ -149,6 +158,8 @@ export const disturbanceCommands: readonly CommandDefinition[] = [
             choices: VICTIM_CHOICES,
             help: 'for kinds=: all processes crash at once, or each node gets the fault in turn',
           },
+          { name: 'failover', kind: 'duration', ...FAILOVER_TIME_MS, help: 'for faults=auto: the failover time, which the faults follow' },
+          { name: 'actions', kind: 'text', help: 'for faults=auto: the actions of the service file that run meanwhile' },
           { name: 'every', kind: 'duration', min: 50, help: 'time between faults; 2s by default' },
           {
             name: 'hold',
@@ -187,7 +198,7 @@ export const disturbanceCommands: readonly CommandDefinition[] = [
         options: [
           { name: 'clients', kind: 'count', min: 1, max: 64, help: 'number of clients; 3 by default' },
           { name: 'keys', kind: 'count', min: 1, max: 100_000, help: 'number of keys; 10 by default' },
-          { name: 'first-key', kind: 'count', min: 1, max: 100_000, help: 'number of the first key, as in k1; 1 by default' },
+          { name: 'first-key', kind: 'count', min: 1, max: 1_000_000, help: 'number of the first key, as in k1; 1 by default' },
           { name: 'rate', kind: 'ops-rate', help: 'total operations per second, or max; 200/s by default' },
           { name: 'mix', kind: 'weights', choices: LOAD_OPERATIONS, help: 'how often each operation is sent, relative to the others' },
           { name: 'hot', kind: 'percent', help: 'share of operations that use the first key, such as k1 or sum1' },
@@ -272,7 +283,7 @@ function parseAutoChaos(cursor: ArgumentCursor, faults: readonly string[]): Comm
   const others = optionsBesidesTimeLimit(cursor).filter((name) => !['faults', 'hold', ...AUTO_OPTIONS].includes(name))
   if (faults.length > 1 || others.length > 0)
     reject(
-      'faults=auto chooses the faults and their times itself, and takes only kinds=, with=, victims=, hold= and for=',
+      'faults=auto chooses the faults and their times itself, and takes only kinds=, with=, victims=, hold=, failover=, actions= and for=',
       1,
       'chaos start faults=auto',
     )
@@ -288,8 +299,15 @@ function parseAutoChaos(cursor: ArgumentCursor, faults: readonly string[]): Comm
   const holdMs = cursor.number('hold')
   if (holdMs !== undefined && (kinds?.every((kind) => HELD_KINDS.includes(kind)) !== true || (victims ?? alongside) !== undefined))
     reject(`with faults=auto, hold= needs kinds= from ${HELD_KINDS.join(', ')}, and takes neither with= nor victims=`, 1)
+  const failoverMs = cursor.number('failover')
+  const actions = cursor.text('actions')?.split(',')
+  const whyNoAction = whyUnknownAction(cursor.context.mode, actions ?? [])
+  if (whyNoAction !== null) reject(whyNoAction, 1)
   const chosen = { ...(kinds && { kinds }), ...(alongside && { alongside }), ...(victims && { victims }), ...(holdMs && { holdMs }) }
-  return { name: 'chaos', change: { kind: 'start', faults: 'auto', ...chosen } }
+  return {
+    name: 'chaos',
+    change: { kind: 'start', faults: 'auto', ...chosen, ...(failoverMs && { failoverMs }), ...(actions && { actions }) },
+  }
 }
 
 function parseLoad(cursor: ArgumentCursor): CommandForm {

@@ -1,6 +1,7 @@
 /** The table of all commands, shared by the parser, help, completion, lab files, line mode and the typed API. */
 
 import type { Mode } from '../../../protocol/mode.ts'
+import { ACT_REFUSAL, actionCommands } from './action-syntax.ts'
 import { assertionCommands } from './assertion-syntax.ts'
 import { disturbanceCommands, withModeLoadMix } from './clock-disk-chaos-load-syntax.ts'
 import type { CommandDefinition } from './command-definition.ts'
@@ -90,6 +91,7 @@ function adaptCommands(mode: Mode): CommandDefinition[] {
       .map((command) => withFreeName(command, mode)),
     ...lieCommands(mode),
     ...execCommands(mode),
+    ...actionCommands(mode),
     ...own,
   ]
   return withTransactions(commands, mode)
@@ -107,6 +109,7 @@ export function hasCommand(mode: Mode, name: string): boolean {
 /** Returns the error for a built-in command that the mode refuses, or undefined if the name is no such command. */
 export function commandRefusal(mode: Mode, name: string): string | undefined {
   if (name === 'exec') return execRefusal(mode)
+  if (name === 'act') return ACT_REFUSAL
   const whyNoHold = name === 'go' ? mode.data?.transactions?.refused?.stop : undefined
   if (whyNoHold !== undefined) return `go does not work here: ${whyNoHold}`
   const isBuiltIn = [...COMMANDS, ...tcpCommands].some((command) => command.name === name)

@@ -107,6 +107,37 @@ const LOG_BASED_COMMANDS: readonly CommandDefinition[] = inGroup('members', [
   ]),
 ])
 
+const OTHER_OPTION = { name: 'other', kind: 'node', help: 'the member that the command asks; by default each running one in turn' } as const
+
+/** The membership commands of a service file. */
+const SERVICE_COMMANDS: readonly CommandDefinition[] = inGroup('members', [
+  {
+    name: 'join',
+    effect: 'membership',
+    usage: ['join N [other=S]'],
+    help: 'brings a node that has left back into the cluster, without its data',
+    examples: ['join n2'],
+    args: [{ kind: 'word' }],
+    options: [OTHER_OPTION],
+    parse: (cursor) => ({ name: 'join', node: parseJoiningNode(cursor), seed: cursor.nodeOption('other') ?? null, standby: false }),
+  },
+  {
+    name: 'leave',
+    effect: 'membership',
+    usage: ['leave S [other=S]'],
+    help: 'takes a node out of the cluster, stops it, and deletes its data',
+    examples: ['leave n2', 'leave n2 other=n3'],
+    args: [{ kind: 'nodes' }],
+    options: [OTHER_OPTION],
+    parse: (cursor) => ({ name: 'leave', nodes: cursor.nodes(), via: cursor.nodeOption('other') ?? null }),
+  },
+])
+
+function variantsOf({ driver, membership }: Mode): readonly CommandDefinition[] {
+  if (driver !== undefined) return SERVICE_COMMANDS
+  return membership?.isInLog === true ? LOG_BASED_COMMANDS : []
+}
+
 const TIMEOUT_OPTION: CommandDefinition['options'][number] = {
   name: 'timeout',
   kind: 'duration',
@@ -115,9 +146,9 @@ const TIMEOUT_OPTION: CommandDefinition['options'][number] = {
   help: 'how long to wait for the answer; the change may still happen after that',
 }
 
-export function withModeMembership(command: CommandDefinition, { membership: { isInLog: logsMembers } = {} }: Mode): CommandDefinition {
+export function withModeMembership(command: CommandDefinition, mode: Mode): CommandDefinition {
   if (!membershipCommands.includes(command)) return command
-  const variant = (logsMembers === true ? LOG_BASED_COMMANDS.find(({ name }) => name === command.name) : undefined) ?? command
+  const variant = variantsOf(mode).find(({ name }) => name === command.name) ?? command
   return {
     ...variant,
     options: [...variant.options, TIMEOUT_OPTION],

@@ -90,10 +90,10 @@ export function withRoles(script: Script, mode: Mode, nodes: readonly EndpointId
   return { ...script, steps }
 }
 
-/** Returns one text for each side, or option `via`, that names the node. */
+/** Returns one text for each side, or option `via` or `other`, that names the node. */
 function mentionsOf(id: EndpointId, steps: readonly Step[]): string[] {
   return steps.flatMap(({ command: { sides, options } }, at) =>
-    [...sides, [options.via]].flatMap((names, place) => (names.includes(id) ? `${at}.${place}` : [])),
+    [...sides, [options.via], [options.other]].flatMap((names, place) => (names.includes(id) ? `${at}.${place}` : [])),
   )
 }
 

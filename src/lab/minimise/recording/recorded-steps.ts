@@ -64,7 +64,8 @@ function otherStepOf(event: LabEvent, mode: Mode): UnpairedStep | null {
   const outcome = status ?? (answer as Answer).status
   if (!parsed.ok || outcome === 'refused') return null
   const inner = innermostCommand(parsed.command)
-  const role = roleOf(inner)
+  // A restart in which the node crashes has no event of a repair, but a replay needs it.
+  const role = inner.name === 'restart' && outcome === 'fail' ? 'repair' : roleOf(inner)
   // A `leave` of chaos that has failed does not undo its `join`.
   const isFailedChange = author === 'chaos' && outcome === 'fail' && changesMembership(partsOf(inner))
   if (role === null || isFailedChange) return null

@@ -1,13 +1,15 @@
 /** Finds the violations of a recorded run: those of its result, and earlier ones, after which the run can be cut. */
+
 import type { CheckLimits, Verdict } from '../../../checkers/checker.ts'
 import { checkers } from '../../../checkers/registry.ts'
 import type { LabEvent } from '../../../events/event-types.ts'
 import { liveRuleName } from '../../../events/history-verdicts.ts'
 import type { HistoryEvent } from '../../../history/event-types.ts'
+import { fatalLineOf } from '../../../protocol/fatal-line.ts'
 import { INVARIANTS_CHECK } from '../../../protocol/mode-checks.ts'
 import { isVerdict } from '../../../report/recording/saved-result-schema.ts'
 import type { SuiteResult } from '../../../report/result.ts'
-import { byEvidence, CRASH, LINEARIZABLE, type Violation, violationOf, violationsOf } from '../violation.ts'
+import { byEvidence, CRASH, isLogged, LINEARIZABLE, type Violation, violationOf, violationsOf } from '../violation.ts'
 
 /** The prefixes of the history that are checked double in length, from this many events up to the most that the live check covers. */
 const FIRST_PREFIX = 64
@@ -52,8 +54,11 @@ function earliestInHistory(reported: Violation, history: readonly HistoryEvent[]
   return []
 }
 
-function noticedMsOf({ check, kind }: Violation, events: readonly LabEvent[]): number | undefined {
-  const isNotice = ({ type, reason, rule }: LabEvent): boolean => {
+function noticedMsOf(violation: Violation, events: readonly LabEvent[]): number | undefined {
+  const { check, kind } = violation
+  const isNotice = (event: LabEvent): boolean => {
+    const { type, reason, rule } = event
+    if (isLogged(violation)) return fatalLineOf(event)?.signature === kind
     if (check === CRASH) return type === 'exit' && reason === 'crashed'
     if (check === INVARIANTS_CHECK) return type === 'broken' && (rule === undefined || rule === kind)
     return type === 'always' && `always ${rule}` === check

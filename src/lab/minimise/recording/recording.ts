@@ -1,4 +1,5 @@
 /** Reads from a run folder what a replay needs: the settings, the commands, the load's requests, and the violations. */
+
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { LabEvent } from '../../../events/event-types.ts'
@@ -9,6 +10,7 @@ import { leaderLabelsOf } from '../../../protocol/leader-labels.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { Mode, Settings } from '../../../protocol/mode.ts'
 import { parseSavedResult } from '../../../report/recording/saved-result-schema.ts'
+import type { SuiteResult } from '../../../report/result.ts'
 import { readJsonLines } from '../../../util/io/json-lines.ts'
 import { optionsFromSettings } from '../../run/options-from-settings.ts'
 import { MASKED_SETTINGS_FILE, readMaskedSettings } from '../../run/recording/masked-settings.ts'
@@ -41,6 +43,10 @@ export interface Recording {
   /** The command that repeats the run. Null for a session. */
   readonly reproduce: string | null
   readonly violations: readonly Violation[]
+  /** Null for a session that still runs, or that was killed. */
+  readonly result: SuiteResult | null
+  /** The folder in which its `exec` commands ran, if it has any. Runs of 0.6.0 do not say. */
+  readonly labDir?: string | undefined
   /** Each election, oldest first. In a mode with replica groups, a leader leads only its group. */
   readonly elections: readonly Election[]
 }
@@ -81,6 +87,8 @@ export async function readRecording(folder: string, knownMode?: Mode): Promise<R
     operationCount: history.filter((event) => event.type === 'invoke' && !isFinalRead(event)).length,
     reproduce: result?.reproduce ?? null,
     violations,
+    result,
+    labDir: steps.some(({ command }) => command.name === 'exec') ? (started.folder as string | undefined) : undefined,
     elections,
   }
 }

@@ -1,7 +1,8 @@
 /** Chooses the violation that a bug report leads with. */
+
 import type { Verdict } from '../../../checkers/checker.ts'
 import type { HistoryEvent } from '../../../history/event-types.ts'
-import type { FailedReplay } from '../replayer.ts'
+import type { ReportedLab } from './reported-lab.ts'
 
 export interface Finding {
   readonly check: string
@@ -13,7 +14,7 @@ export interface Finding {
 }
 
 /** The first read that misses a lost write looks stale. If another check has found a loss in that key, the finding is the loss. */
-export function findingOf({ result: { checks }, violation }: FailedReplay): Finding {
+export function findingOf({ result: { checks }, violation }: Pick<ReportedLab, 'result' | 'violation'>): Finding {
   const verdict = checks.find(({ name }) => name === violation.check)
   const cause = verdict?.responsible?.effect
   const loss = checks.find((other) => other.verdict === 'invalid' && other.kind === 'lost' && other.key === verdict?.key)

@@ -1,8 +1,10 @@
 /** Finds the files that a service needs, by following the names in its service file, and in each file that this leads to. */
+
 import { readdirSync, readFileSync, realpathSync, statSync } from 'node:fs'
 import { basename, dirname, extname, join, relative, resolve, sep } from 'node:path'
 import { envFilesNamedBy, isEnvFileName } from '../../../protocol/application/env-file-names.ts'
 import { attempt } from '../../../util/attempt.ts'
+import { CERTAIN_NAME } from '../../../util/masking/credential-names.ts'
 import { isInside } from '../printing/lab-text.ts'
 
 export const MAX_FILES = 100
@@ -11,8 +13,10 @@ const PATH_WORD = /[\w.@/-]{1,255}/g
 /** An import or a command may leave out these extensions, and a compiled file such as `rebind.so` has its source beside it. */
 const PROGRAM_EXTENSIONS = '.js .mjs .cjs .ts .mts .py .rb .pl .php .lua .java .class .c .cc .cpp .go .rs .exs'.split(' ')
 /** Matches the name of a file that may consist of a secret alone, which no mask would recognise. */
-const CREDENTIAL_FILE =
-  /secret|passw|credential|token|cookie|keyfile|(?:^|\/)(?:id_|\.(?:envrc|npmrc|netrc|pgpass)$)|(?<![a-z])key$|\.(?:pem|der|p12|pfx|jks|keystore)$/i
+const CREDENTIAL_FILE = new RegExp(
+  String.raw`${CERTAIN_NAME}|cookie|keyfile|(?:^|/)(?:id_|\.(?:envrc|npmrc|netrc)$)|(?<![a-z])key$|\.(?:pem|der|p12|pfx|jks|keystore)$`,
+  'i',
+)
 /** The files that an import of their folder loads. */
 const PACKAGE_FILES = ['index.js', '__init__.py']
 const MAY_HOLD_SECRETS = 'it may hold secrets'
@@ -37,18 +41,28 @@ export interface NamedFiles {
   readonly envFiles: readonly string[]
 }
 
+interface NamingTexts {
+  readonly dir: string
+  readonly texts: readonly string[]
+}
+
 /** `texts` are the strings of the service file. Only files within `roots` count: any other belongs to the computer, like the server. */
-export function filesNamedBy(serviceFile: string, texts: readonly string[], roots: readonly string[]): NamedFiles {
+export function filesNamedBy(
+  serviceFile: string,
+  texts: readonly string[],
+  roots: readonly string[],
+  ofLab: readonly NamingTexts[] = [],
+): NamedFiles {
   const serviceDir = dirname(serviceFile)
   const realRoots = roots.map((root) => realpathSync(root))
   const seen = new Set([serviceFile])
   const envFiles = new Set<string>()
   const files: NamedFile[] = []
   const leftOut: LeftOutFile[] = []
-  const pending = [{ dir: serviceDir, texts }]
+  const pending = [{ dir: serviceDir, texts }, ...ofLab]
   for (const { dir, texts } of pending) {
-    // An import starts at the folder of its file, and any other path at that of the service file, where all commands run.
-    const pathsOf = (word: string): string[] => [resolve(dir, word), resolve(serviceDir, word)]
+    // An import starts at the folder of its file, and any other path at that of the service file or the lab, where the commands run.
+    const pathsOf = (word: string): string[] => [dir, serviceDir, ...ofLab.map((lab) => lab.dir)].map((base) => resolve(base, word))
     for (const path of envFilesNamedBy(texts).flatMap(pathsOf)) envFiles.add(path)
     const words = new Set(texts.flatMap((text) => text.match(PATH_WORD) ?? []).flatMap(withImportedPaths))
     const candidates = [...new Set([...words].flatMap(pathsOf))].filter((path) => isWithin(roots, path))

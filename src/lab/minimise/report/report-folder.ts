@@ -9,8 +9,8 @@ import type { FileSyntax } from '../../../protocol/application/file-credentials.
 import { textsIn } from '../../../protocol/application/json-path.ts'
 import { attempt } from '../../../util/attempt.ts'
 import { EnvironmentFailure, systemReasonOf } from '../../../util/io/environment-errors.ts'
+import { printCommand } from '../../language/command-parts.ts'
 import { readTextFile } from '../../suites/encoding-aware-file.ts'
-import { SHRUNK_LAB_FILE } from '../../suites/lab-folder.ts'
 import { isInside, labText } from '../printing/lab-text.ts'
 import { manifestOf } from './client-libraries.ts'
 import { filesNamedBy, isProgram, type LeftOutFile, type NamedFile, type NamedFiles } from './named-files.ts'
@@ -24,6 +24,7 @@ interface ReportFile {
   readonly path: string
   readonly content: string | Buffer
   readonly isExecutable?: boolean
+  readonly isMasked?: boolean
   /** What the reader must know about it. */
   readonly note?: string | undefined
 }
@@ -33,6 +34,9 @@ export interface ReportFolder {
   readonly leftOut: readonly LeftOutFile[]
   /** The commands that must run before the lab. */
   readonly setup: readonly string[]
+  /** The commands that install the servers. */
+  readonly install: readonly string[]
+  readonly labFile: string
   readonly labText: string
   readonly serviceText: string
   /** The run's credentials, and those found in the copied files, which a log may repeat. */
@@ -42,31 +46,44 @@ export interface ReportFolder {
 /** Returns null unless the lab runs a service file that can still be read. */
 export function reportFolderOf(input: BugReportInput, check: string): ReportFolder | null {
   const { recording, lab, project } = input
-  const serviceFile = recording.mode.driver === 'service' ? recording.mode.source?.path : undefined
-  const service = serviceFile === undefined ? undefined : attempt(() => withoutComments(readTextFile(serviceFile).text))
-  if (serviceFile === undefined || service === undefined) return null
-  const serviceDir = dirname(serviceFile)
-  const named = filesNamedBy(serviceFile, textsIn(service.values), isInside(project, serviceDir) ? [project] : [serviceDir])
+  const source = recording.mode.driver === 'service' ? recording.mode.source : undefined
+  const yaml = source && attempt(() => readTextFile(source.path).text)
+  const service = yaml === undefined ? undefined : attempt(() => withoutComments(yaml))
+  if (source === undefined || service === undefined) return null
+  const serviceDir = dirname(source.path)
+  // The programs of `exec` run in the lab's folder.
+  const shellLines = lab.script.steps.flatMap(({ command }) => (command.name === 'exec' ? printCommand(command) : []))
+  const ofExec = shellLines.length === 0 ? [] : [{ dir: project, texts: shellLines }]
+  const folders = [serviceDir, ...ofExec.map(({ dir }) => dir)]
+  const roots = folders.map((folder) => (isInside(project, folder) ? project : folder))
   const credentials = credentialsOfReport(input)
-  const { files, leftOut } = withoutUnmaskable(named, credentials)
-  const root = files.reduce((folder, { path }) => commonFolder(folder, path), serviceDir)
-  const masked = (path: string, text: string): ReportFile & { readonly content: string } => {
-    const shown = credentials.mask(text)
+  const { files, leftOut } = withoutUnmaskable(filesNamedBy(source.path, textsIn(service.values), roots, ofExec), credentials)
+  const root = [...folders, ...files.map(({ path }) => path)].reduce(commonFolder)
+  const masked = (path: string, text: string, shown: string): ReportFile & { readonly content: string } => {
     const content = withoutPaths(shown, { [root]: relative(serviceDir, root) || '.' })
-    return { path: relative(root, path), content, note: shown === text ? undefined : 'SECRET replaces what looked like a credential' }
+    const original = new Set(text.split('\n'))
+    const lines = shown.split('\n').flatMap((line, at) => (original.has(line) ? [] : at + 1))
+    return { path: relative(root, path), content, ...(lines.length > 0 && { isMasked: true, note: `masked lines: ${lines.join(', ')}` }) }
   }
   const copyOf = ({ path, bytes, text }: NamedFile): ReportFile => ({
-    ...(text === null ? { path: relative(root, path), content: bytes, note: 'binary, and not masked' } : masked(path, text)),
+    ...(text === null
+      ? { path: relative(root, path), content: bytes, note: 'binary, and not masked' }
+      : masked(path, text, credentials.maskFile(text))),
     isExecutable: (statSync(path).mode & 0o100) !== 0,
   })
-  const text = labText(lab.failing.script, recording, { check, project: root }) ?? ''
-  const [ofLab, ofService] = [masked(join(root, SHRUNK_LAB_FILE), text), masked(serviceFile, service.text)]
+  const labDir = ofExec[0]?.dir ?? root
+  const text = labText(lab.script, recording, { check, project: labDir }) ?? ''
+  const ofLab = masked(join(labDir, lab.file), text, credentials.maskFile(text))
+  const maskedService = withoutComments(service.text, (value) => credentials.maskFile(value))
+  const ofService = masked(source.path, service.text, credentials.mask(maskedService.text))
   const manifest = manifestOf(files)
   const own = [ofLab, ofService, ...(manifest === null ? [] : [{ path: MANIFEST, content: manifest.text }])]
   return {
     files: [...own, ...files.map(copyOf).filter(({ path }) => !own.some((other) => other.path === path))],
     leftOut: leftOut.map(({ path, why }) => ({ path: relative(root, path), why })),
     setup: manifest?.hasDependencies === true ? ['npm install'] : [],
+    install: installCommandsIn(service.values),
+    labFile: ofLab.path,
     labText: ofLab.content,
     serviceText: ofService.content,
     credentials,
@@ -81,7 +98,11 @@ export function withoutUnmaskable({ files, leftOut, envFiles }: NamedFiles, cred
   const unmaskable = files.filter(({ text, bytes }) => text === null && hasCredential(bytes.toString('latin1')))
   return {
     files: files.filter((file) => !unmaskable.includes(file)),
-    leftOut: [...leftOut, ...unmaskable.map(({ path }) => ({ path, why: 'it is binary, and holds a credential' }))],
+    leftOut: [
+      ...leftOut,
+      ...[...credentials.unreadFiles].map(([path, why]) => ({ path, why: `${why}, so its values are not masked` })),
+      ...unmaskable.map(({ path }) => ({ path, why: 'it is binary, and holds a credential' })),
+    ],
   }
 }
 
@@ -90,17 +111,23 @@ function syntaxOf(path: string, text: string): FileSyntax {
   return isProgram(path) || text.startsWith('#!') ? 'program' : 'configuration'
 }
 
+function installCommandsIn(values: unknown): string[] {
+  const { install, roles = {} } = Object(values)
+  return [...new Set(textsIn([install, ...Object.values(roles).map((role) => Object(role).install)]))]
+}
+
 function commonFolder(folder: string, path: string): string {
   return isInside(folder, path) ? folder : commonFolder(dirname(folder), path)
 }
 
-/** Only the values of a service file are searched for credentials, so a password in a comment would have no mask. */
-function withoutComments(yaml: string): { readonly text: string; readonly values: unknown } {
+/** Only the values of a service file are searched for credentials, so a password in a comment would have no mask. `edit` changes each value. */
+function withoutComments(yaml: string, edit = (value: string) => value): { readonly text: string; readonly values: unknown } {
   // The failsafe schema keeps a value such as `007` as it is written.
   const document = parseDocument(yaml, { schema: 'failsafe' })
   const noComments = { comment: null, commentBefore: null }
   Object.assign(document, noComments)
   visit(document, { Node: (_key, node) => void Object.assign(node, noComments) })
+  visit(document, { Scalar: (_key, scalar) => void Object.assign(scalar, { value: edit(String(scalar.value ?? '')) }) })
   return { text: document.toString({ lineWidth: 0, doubleQuotedAsJSON: true }), values: document.toJS() }
 }
 

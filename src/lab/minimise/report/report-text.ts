@@ -1,4 +1,5 @@
 /** Puts what others wrote into a bug report: masked, and in code blocks. */
+
 import { readFileSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
@@ -10,14 +11,19 @@ import { printableOutput } from '../../../util/io/program-output.ts'
 import { Secrets } from '../../../util/secrets.ts'
 import { printCommand } from '../../language/command-parts.ts'
 import type { Recording } from '../recording/recording.ts'
-import type { TriedLab } from '../trials.ts'
+import type { Violation } from '../violation.ts'
+import type { ReportedLab } from './reported-lab.ts'
 
 export const BUG_REPORT_FILE = 'bug-report.md'
 
 export interface BugReportInput {
   readonly recording: Recording
-  readonly lab: TriedLab
+  readonly lab: ReportedLab
   readonly labText: string
+  /** The folder of the original run. */
+  readonly runFolder: string
+  /** The other findings of that run. */
+  readonly others: readonly Violation[]
   readonly project: string
   readonly inherited: Variables
 }
@@ -26,7 +32,7 @@ export type Mask = (text: string) => string
 
 export function credentialsOfReport({ recording, lab, inherited }: BugReportInput): Credentials {
   const credentials = credentialsOfRun(inherited, recording)
-  for (const { command } of lab.failing.script.steps) credentials.addFromCommand(printCommand(command))
+  for (const { command } of lab.script.steps) credentials.addFromCommand(printCommand(command))
   return credentials
 }
 

@@ -1,4 +1,5 @@
 /** Merges the events, the operations of the proof and the lines of the logs into the time line of a bug report. */
+
 import { join } from 'node:path'
 import { clientNameOf } from '../../../checkers/explain/value-format.ts'
 import { formatCompletion, formatInvocation } from '../../../checkers/explain/verdict-format.ts'
@@ -7,11 +8,12 @@ import type { HistoryEvent } from '../../../history/event-types.ts'
 import { isFinalRead } from '../../../history/final-reads.ts'
 import { pairOperations } from '../../../history/operation-pairing.ts'
 import { isUserClient } from '../../../protocol/endpoint-ids.ts'
+import { fatalLineOf } from '../../../protocol/fatal-line.ts'
 import { readLines } from '../recording/recording.ts'
 import { type LogExcerpt, logExcerpts, type Period } from './log-excerpts.ts'
 import { codeBlock, type Mask } from './report-text.ts'
 
-export const TOLD_EVENTS = ['fault', 'undone', 'node', 'exit', 'broken', 'always']
+export const TOLD_EVENTS = ['fault', 'undone', 'node', 'exit', 'broken', 'always', 'command']
 /** The time before the first fault or operation that matters, and after the last, from which logs are quoted. */
 const MARGIN_NS = 500_000_000
 /** GitHub takes 65,536 characters for an issue. These bounds keep the logs of a usual cluster well below that. */
@@ -55,9 +57,14 @@ export async function timeLineSections(
 /** Returns the time from the first fault or operation of the proof until the violation, or until the repair that follows it. */
 function periodOf(witness: readonly HistoryEvent[], events: readonly LabEvent[]): Period {
   const ofWitness = witness.map(({ time }) => time)
-  const noticed = events.find(({ type, reason }) => type === 'broken' || type === 'always' || reason === 'crashed')
+  const noticed =
+    events.find((event) => fatalLineOf(event) !== undefined) ??
+    events.find(({ type, reason }) => type === 'broken' || type === 'always' || reason === 'crashed')
   const violatedNs = ofWitness.at(-1) ?? noticed?.time ?? events.at(-1)?.time ?? 0
-  const fromNs = Math.min(ofWitness[0] ?? violatedNs, events.find(({ type }) => type === 'fault')?.time ?? violatedNs)
+  const fromNs = Math.min(
+    ofWitness[0] ?? violatedNs,
+    events.find(({ type, isOfOperator }) => type === 'fault' || isOfOperator === true)?.time ?? violatedNs,
+  )
   // A deposed leader discards its writes when it rejoins.
   const toNs = events.find(({ type, time }) => type === 'undone' && time > violatedNs)?.time ?? violatedNs
   return { fromNs: fromNs - MARGIN_NS, toNs: toNs + MARGIN_NS }
@@ -65,7 +72,8 @@ function periodOf(witness: readonly HistoryEvent[], events: readonly LabEvent[])
 
 /** The live check knows only a part of the history, so its text is left out where the proof has the whole. */
 function eventEntries(events: readonly LabEvent[], { fromNs, toNs }: Period, hasProof: boolean, mask: Mask): Entry[] {
-  return events.flatMap(({ time, beganNs = time, type, text, command }) => {
+  return events.flatMap(({ time, beganNs = time, type, text, command, isOfOperator }) => {
+    if (type === 'command' && isOfOperator !== true) return []
     const told = text ?? command
     const isLeftOut = type === 'started' || (type === 'broken' && hasProof) || time < fromNs || time > toNs
     return isLeftOut || told === undefined ? [] : { timeNs: Number(beganNs), source: 'lab', text: mask(String(told)) }

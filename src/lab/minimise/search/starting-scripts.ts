@@ -7,13 +7,16 @@ import { changesMembership } from '../../run/fault-pairing.ts'
 import { changedSettings } from '../printing/lab-text.ts'
 import { hasRoles } from '../printing/node-names.ts'
 import type { Recording } from '../recording/recording.ts'
-import { faultsInForce, mapSteps, type RecordedStep, type Script, type Step, startsLoad, withPauses } from '../script.ts'
+import { faultsInForce, isActionOfChaos, mapSteps, type RecordedStep, type Script, type Step, startsLoad, withPauses } from '../script.ts'
 import type { Violation } from '../violation.ts'
+import { isLogged } from '../violation.ts'
 import { withConnectedClients } from './connected-clients.ts'
 
 /** The commands of chaos that follow each other this closely belong to one episode. */
 const EPISODE_GAP_MS = 20
 const NEAREST_EPISODES = 3
+/** The work that an action has started in the servers may go on for this long. */
+const ACTION_LEAD_MS = 3_000
 /** How long requests are sent before the first fault, and after the violation. */
 const MARGIN_MS = 500
 const MAX_TAIL_MS = 3_000
@@ -55,6 +58,15 @@ export function scriptsAsRecorded(recording: Recording, violation: Violation): S
   return withRolesFirst(recording, scripts)
 }
 
+/** Returns the run itself, up to its violation. */
+export function wholeScript(recording: Recording, violation: Violation): Script {
+  const { knownMs } = sceneOf(recording, violation)
+  const steps = recording.steps.filter(({ beginMs }) => beginMs <= knownMs)
+  const restMs = Number.isFinite(knownMs) ? Math.max(0, knownMs - (steps.at(-1)?.beginMs ?? 0)) : 0
+  const tailMs = Math.round(restMs) + MAX_TAIL_MS
+  return { settings: changedSettings(recording), check: violation.check, steps: withPauses(steps, true), tailMs, usesRoles: false }
+}
+
 /** Returns scripts with single requests in place of the load. There are none if the run had no load. */
 export function scriptsWithRequests(recording: Recording, violation: Violation): Script[] {
   const scene = sceneOf(recording, violation)
@@ -62,7 +74,9 @@ export function scriptsWithRequests(recording: Recording, violation: Violation):
   const typed = scene.typed.filter(({ role }) => role !== 'load')
   const scripts = choicesOfChaos(recording, scene).flatMap((ofChaos) => {
     const others = [...typed, ...ofChaos]
-    return choicesOfRequests(recording, scene, others).map((requests) => {
+    // A server's crash often needs no request.
+    const choices = [...(isLogged(violation) && others.length > 0 ? [[]] : []), ...choicesOfRequests(recording, scene, others)]
+    return choices.map((requests) => {
       const steps = withPauses([...others, ...requests], recording.limitsFaults)
       // A rule may break some time after the last step.
       const restMs = Math.max(0, scene.endMs - Math.max(...steps.map(({ beginMs }) => beginMs))) + MARGIN_MS
@@ -127,7 +141,7 @@ function withoutEarlierLoads(typed: readonly RecordedStep[], ofChaos: readonly R
   return typed.filter(({ role, beginMs }) => role !== 'load' || beginMs >= fromMs)
 }
 
-/** Returns choices among the commands of chaos: each episode near the violation, then several together, then all. */
+/** Returns choices among the commands of chaos: each episode near the violation, then several together, then all, with their actions. */
 function choicesOfChaos({ steps }: Recording, { endMs, knownMs }: Scene): RecordedStep[][] {
   const beginOf = (episode: readonly RecordedStep[]): number => episode[0]?.beginMs ?? 0
   const distanceOf = (episode: readonly RecordedStep[]): number =>
@@ -138,7 +152,13 @@ function choicesOfChaos({ steps }: Recording, { endMs, knownMs }: Scene): Record
   const counts = [2, NEAREST_EPISODES].filter((count) => count <= nearest.length)
   const joined = counts.map((count) => nearest.slice(0, count).flat())
   const choices = [first, ...others, ...joined, ...(possible.length > nearest.length ? [possible.flat()] : [])]
-  return choices.map((chosen) => withEarlierMembers(chosen, steps))
+  return choices.map((chosen) => {
+    const isWhole = chosen.length === possible.flat().length
+    const fromMs = isWhole ? 0 : Math.min(endMs, ...chosen.map(({ beginMs }) => beginMs)) - ACTION_LEAD_MS
+    const toMs = isWhole ? knownMs : Math.min(knownMs, Math.max(...chosen.map((step) => step.endMs)) + ACTION_LEAD_MS)
+    const actions = steps.filter((step) => isActionOfChaos(step) && step.beginMs >= fromMs && step.beginMs <= toMs)
+    return withEarlierMembers([...chosen, ...actions], steps)
+  })
 }
 
 /** Adds the changes of membership that are in force at the chosen steps, since those may name a node that has joined. */
@@ -156,7 +176,7 @@ function withEarlierMembers(chosen: readonly RecordedStep[], steps: readonly Rec
 /** An episode lasts from a fault of chaos until none is in force. A change of membership does not count, since it may stay for good. */
 function episodesOf(steps: readonly RecordedStep[]): RecordedStep[][] {
   const episodes: RecordedStep[][] = []
-  for (const step of steps.filter(({ isByChaos }) => isByChaos)) {
+  for (const step of steps.filter((one) => one.isByChaos === true && !isActionOfChaos(one))) {
     const last = episodes.at(-1) ?? []
     const hasFault = faultsInForce(last).some(({ command }) => !changesMembership(command))
     const goesOn = hasFault || last.some(({ endMs }) => step.beginMs - endMs < EPISODE_GAP_MS)

@@ -39,7 +39,11 @@ export function emitClusterEvent(
       })
       return
     case 'exit':
-      events.emit('exit', `${event.node} ${event.reason}: ${event.why}`, { node: event.node, reason: event.reason })
+      events.emit('exit', `${event.node} ${event.reason}: ${event.why}`, {
+        node: event.node,
+        reason: event.reason,
+        ...(event.fatal && { fatal: event.fatal }),
+      })
       return
     case 'watchdog':
       events.emit('note', event.why)
@@ -78,6 +82,7 @@ export function startedFields(
     ...(mode.driver !== undefined && { driver: mode.driver, maskedSettings }),
     ...(serverVersion !== undefined && { serverVersion }),
     ...(hosts !== undefined && { hosts }),
+    ...(hosts !== undefined && { folder: options.labDir ?? process.cwd() }),
     ...(simulation !== null && { timing: simulation.timing }),
     ...(mode.source && { source: mode.source.path }),
   }

@@ -2,10 +2,12 @@
  * Creates and prunes run folders, `.splitbrain/runs/<time>-<seed>-<pid>`. Pruning keeps twenty finished runs, and deletes failed runs last.
  * A finding of the simulator gets `<time>-finding-<pid>`, which becomes the latest run only through `markAsLatest`.
  */
+
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join, relative, resolve } from 'node:path'
 import { FOLDER_SCHEDULE } from '../../../events/saved-steps.ts'
 import { latestRun } from '../../../report/run-lookup.ts'
+import { attempt } from '../../../util/attempt.ts'
 import { shellQuote } from '../../../util/io/command-hint.ts'
 import { EnvironmentFailure, systemReasonOf } from '../../../util/io/environment-errors.ts'
 import { makeLabDataFolder } from '../../../util/io/lab-data-folder.ts'
@@ -142,6 +144,11 @@ function newFolder(runs: string, name: string): string {
       if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error
     }
   }
+}
+
+/** Keeps a finished run from being pruned while this process runs. */
+export function holdRunFolder(path: string): void {
+  attempt(() => writeFileSync(join(path, 'pid'), ownerMark()))
 }
 
 /** Marks the folder as no longer in use, so that it may be pruned. */

@@ -72,7 +72,9 @@ function firstFailure({ story, result, judgements }: JudgedRun): Failure | null 
   const block = result?.cases.find(({ status }) => status === 'failed')
   if (block !== undefined) return ofCheck(violations.find(({ name }) => name === failedCheck(block)?.name)) ?? failureOfBlock(block, story)
   const incident = result?.incidents.find(({ explained }) => explained === null)
-  const rule = incident?.kind === 'death' ? 'no process ends unplanned' : 'health is as predicted'
+  const rule = { death: 'no process ends unplanned', log: 'no log has a fatal line', finding: 'health is as predicted' }[
+    incident?.kind ?? 'finding'
+  ]
   return (
     ofCheck(violations.find(({ final, passed }) => final && !passed)) ??
     (incident === undefined ? ofCheck(violations[0]) : { cause: { rule, sentence: incident.text }, atNs: incident.time })

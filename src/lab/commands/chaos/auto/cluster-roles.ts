@@ -14,6 +14,11 @@ export function liveProcesses(run: Run): EndpointId[] {
   return run.processViews().flatMap(({ id, state }) => (state === 'live' ? [id] : []))
 }
 
+/** A service's node that has left counts, since chaos brings it back. */
+export function clusterSize({ driver, cluster }: Run): number {
+  return (driver.operator === undefined ? cluster.ids : driver.nodes).length
+}
+
 /** Returns the leader, or that of each replica group. */
 export function leadersOf(run: Run): EndpointId[] {
   const { leader } = run.summary()

@@ -12,7 +12,7 @@ import * as node from './node-faults.ts'
 import * as operator from './operator-actions.ts'
 import { OtherSideWatch } from './other-side-watch.ts'
 import type { SystemLimits } from './system-limits.ts'
-import { CHANCE, FAILOVERS, type Range } from './tuning.ts'
+import { AMOUNT, CHANCE, FAILOVERS, type Range } from './tuning.ts'
 
 const SCRIPTS: Readonly<Record<FaultKind, FaultScript>> = {
   partition: network.partition,
@@ -57,6 +57,8 @@ export interface EpisodePlan {
   /** Each strikes the process that next reaches one of `moments`. */
   readonly followUps: readonly FaultKind[]
   readonly moments: readonly string[]
+  /** The action that begins just before the main fault, whose victim is one of its nodes. */
+  readonly action?: { readonly nodes: readonly EndpointId[]; begin(): void }
 }
 
 export class Episode {
@@ -93,11 +95,23 @@ export class Episode {
       mainEnded.abort()
       await followUps
     }
-    const done = foreground()
+    const done = this.#plan.action === undefined ? foreground() : this.#duringAction(this.#plan.action, foreground)
     const lasting = () => Promise.race([done, this.#ending.whenAborted]).then(() => {})
     await Promise.all([done, ...background.map((kind) => this.#strike(kind, victim, seededRandom(`${seed}/${kind}`), lasting))])
     cancel?.()
     this.#ending.release()
+  }
+
+  /** Slow links make each step of the action long enough for a fault to hit it. */
+  #duringAction({ nodes, begin }: NonNullable<EpisodePlan['action']>, faults: () => Promise<void>): Promise<void> {
+    const random = seededRandom(`${this.#plan.seed}/action`)
+    const delayMs = random.between(...AMOUNT.actionDelayMs)
+    return this.#strike('delay', this.#plan.victim, random, faults, async (scope) => {
+      if (this.#limits.excluded.delay === undefined) await network.slowLinksOf(scope, nodes, delayMs)
+      begin()
+      await scope.run.clock.delay((delayMs * random.between(...AMOUNT.beforeAimedFaultPercent)) / 100, this.#ending.signal)
+      await scope.hold()
+    })
   }
 
   async #followUp(until: AbortSignal): Promise<void> {
@@ -115,12 +129,17 @@ export class Episode {
   }
 
   /** Runs a fault's script, and then undoes its commands in their order: a node must be reachable before it can rejoin. */
-  async #strike(kind: FaultKind, victim: EndpointId, random: Random, hold: () => Promise<void>): Promise<void> {
+  async #strike(kind: FaultKind, victim: EndpointId, random: Random, hold: () => Promise<void>, script = SCRIPTS[kind]): Promise<void> {
     const { run } = this.#runner
     if (this.#ending.signal.aborted || !run.plan.endpoints.includes(victim)) return
     const undos: Undo[] = []
     /** When each kind began to strike. */
     const struck = new Map<FaultKind, number>()
+    const noteStruck = (one: FaultKind): void => {
+      if (struck.has(one)) return
+      run.events.emit('chaos', undefined, { struck: one, ...(this.#plan.victims === 'each' && { isTurn: true }) })
+      struck.set(one, run.clock.nowMs())
+    }
     const scope: FaultScope = {
       run,
       random,
@@ -136,17 +155,19 @@ export class Episode {
         const injected = this.#ending.signal.aborted ? null : await this.#runner.inject(command, undo)
         if (injected === null) return false
         undos.push(injected)
-        if (struck.has(countsAs)) return true
-        run.events.emit('chaos', undefined, { struck: countsAs, ...(this.#plan.victims === 'each' && { isTurn: true }) })
-        struck.set(countsAs, run.clock.nowMs())
+        noteStruck(countsAs)
         return true
       },
-      addFault: (...kinds) => {
+      act: async (action, command) => {
+        if (await this.#runner.act(action, command)) noteStruck(kind)
+      },
+      addFault: (...kinds) => scope.addFaultAt(victim, ...kinds),
+      addFaultAt: (target, ...kinds) => {
         const allowed = kinds.filter((one) => this.#limits.excluded[one] === undefined)
-        return allowed.length === 0 ? hold() : this.#strike(random.pick(allowed), victim, random, hold)
+        return allowed.length === 0 ? hold() : this.#strike(random.pick(allowed), target, random, hold)
       },
     }
-    await SCRIPTS[kind](scope)
+    await script(scope)
     for (const [ended, sinceMs] of struck) run.events.emit('chaos', undefined, { ended, ms: Math.round(run.clock.nowMs() - sinceMs) })
     for (const undo of undos) await undo()
   }

@@ -32,6 +32,9 @@ export interface FaultScope {
   hold(): Promise<void>
   /** Runs a further fault to its end against the same victim, of one of these kinds that the system allows. */
   addFault(...kinds: readonly FaultKind[]): Promise<void>
+  addFaultAt(victim: EndpointId, ...kinds: readonly FaultKind[]): Promise<void>
+  /** Executes an operator's command, which may fail, also while chaos is stopping. The summary counts it under `action`. */
+  act(action: string, command: string): Promise<void>
 }
 
 export type FaultScript = (scope: FaultScope) => Promise<void>

@@ -126,6 +126,14 @@ export async function delayAnswers(scope: FaultScope): Promise<void> {
   await scope.hold()
 }
 
+/** Delays all links between these nodes and the other servers. */
+export async function slowLinksOf(scope: FaultScope, nodes: readonly EndpointId[], delayMs: number): Promise<void> {
+  for (const [at, node] of nodes.entries()) {
+    const others = serversOf(scope.run).filter((id) => !nodes.slice(0, at + 1).includes(id))
+    if (others.length > 0) await impair(scope, sidesOf([node], '|', others), { delay: `${delayMs}ms` })
+  }
+}
+
 /** Impairs the links of all nodes, to each other and to their helpers and clients. */
 async function impairAll(scope: FaultScope, rules: LinkRules): Promise<void> {
   const { run } = scope

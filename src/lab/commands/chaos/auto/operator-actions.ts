@@ -1,4 +1,5 @@
 /** The scripts of what an operator does to a cluster: changes of membership, planned changes of roles, and a manual failover. */
+import type { Operator } from '../../../../drivers/operator.ts'
 import { isNode, nodeIds } from '../../../../protocol/endpoint-ids.ts'
 import { commandOn, commandParts } from '../../../language/command-parts.ts'
 import { leadersOf } from './cluster-roles.ts'
@@ -12,7 +13,9 @@ const LONG_TIMEOUT = 'timeout=60s'
 const MIN_MEMBERS = 3
 
 /** Takes the victim out for a while, or adds a node for a while. */
-export async function changeMembers({ run, random, victim, spared, inject, wait, addFault }: FaultScope): Promise<void> {
+export async function changeMembers(scope: FaultScope): Promise<void> {
+  const { run, random, victim, spared, inject, wait, addFault } = scope
+  if (run.driver.operator !== undefined) return replaceMember(scope, run.driver.operator)
   const { ids } = run.cluster
   const isInLog = run.mode.membership?.isInLog === true
   const leaves = isNode(victim) && ids.length > MIN_MEMBERS && random.chance(CHANCE.memberLeaves)
@@ -24,6 +27,21 @@ export async function changeMembers({ run, random, victim, spared, inject, wait,
   const [change, undo] = leaves ? ['leave', 'join'] : ['join', 'leave']
   if (!(await inject(`${change} ${node}${option} ${LONG_TIMEOUT}`, commandOn(undo, [node], LONG_TIMEOUT)))) return
   await (leaves ? wait(FAILOVERS.whileMemberIsOut) : addFault('partition', 'kill'))
+}
+
+/** A node of a service leaves and joins again, each time with a fault at another member. At most one node is ever out. */
+async function replaceMember(scope: FaultScope, { absent, nodesWith, peersOf }: Operator): Promise<void> {
+  const { random, victim, spared, act, wait, addFaultAt } = scope
+  const able = nodesWith('leave').filter((id) => peersOf(id).length + 1 >= MIN_MEMBERS)
+  if (able.length === 0) return
+  const [node = able.includes(victim) ? victim : random.pick(able)] = absent.keys()
+  spared.add(node)
+  for (const change of absent.has(node) ? ['join'] : ['leave', 'join']) {
+    const changed = act(change, `${change} ${node}`)
+    await wait(FAILOVERS.beforeFaultInChange)
+    await addFaultAt(random.pick(peersOf(node)), 'partition', 'kill', 'sleep')
+    await changed
+  }
 }
 
 export async function maintain({ random, limits, inject, wait }: FaultScope): Promise<void> {

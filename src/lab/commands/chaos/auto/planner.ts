@@ -1,10 +1,12 @@
 /** The planner of `chaos start faults=auto`. It alternates episodes of faults with calm periods. */
+
 import type { EndpointId } from '../../../../protocol/machine.ts'
-import type { AutoFaultOptions, FaultKind, VictimChoice } from '../../../../protocol/mode-chaos.ts'
+import { type AutoFaultOptions, type FaultKind, HELD_KINDS, type VictimChoice } from '../../../../protocol/mode-chaos.ts'
 import { type Random, seededRandom } from '../../../../protocol/random.ts'
 import type { Run } from '../../../run/run.ts'
 import type { ChaosRunner } from '../chaos-runner.ts'
-import { COMMON_MOMENTS, leadersOf, waitUntil } from './cluster-roles.ts'
+import { ActionSchedule } from './action-schedule.ts'
+import { COMMON_MOMENTS, clusterSize, leadersOf, waitUntil } from './cluster-roles.ts'
 import { Episode, type EpisodePlan } from './episode.ts'
 import { drawSwarm, isBackground, SWARM } from './swarm.ts'
 import { defaultKindsOf, limitedTo, type SystemLimits, systemLimitsOf } from './system-limits.ts'
@@ -33,12 +35,20 @@ export interface PlannerOptions extends AutoFaultOptions {
 }
 
 export async function injectAutoFaults(runner: ChaosRunner, seed: string, options: PlannerOptions): Promise<void> {
+  if (options.actions === undefined) return playEpisodes(runner, seed, options, null)
+  // An action may end before the first episode, and counts only after this.
+  announce(runner.run, limitsOf(runner.run, options), options)
+  const actions = new ActionSchedule(runner, options.actions)
+  await Promise.all([playEpisodes(runner, seed, options, actions), actions.play(seededRandom(`${seed}/actions`))])
+}
+
+async function playEpisodes(runner: ChaosRunner, seed: string, options: PlannerOptions, actions: ActionSchedule | null): Promise<void> {
   const { run, stopping } = runner
   const firstSwarm = Math.abs(run.options.seed) + run.chaosStarts - 1
   for (let count = 0; !stopping.aborted; count++) {
     // Each episode has its own random numbers, so that the timing of one does not change the choices of the next.
     const random = seededRandom(`${seed}/${count}`)
-    await calm(runner, random)
+    await calm(runner, limitsOf(run, options), random)
     if (stopping.aborted) return
     const ofSystem = limitsOf(run, options)
     if (count === 0) announce(run, ofSystem, options)
@@ -53,16 +63,17 @@ export async function injectAutoFaults(runner: ChaosRunner, seed: string, option
     const beganMs = run.clock.nowMs()
     const swarm = turn.swarm.map((kind) => (kind === 'powercut' && options.whyNoPowerCut !== null ? 'kill' : kind))
     const plan = planEpisode(run, limits, { ...turn, swarm }, random)
-    const held = options.holdMs === undefined ? {} : heldFault(run, options.holdMs, count)
-    await new Episode(runner, limits, { seed: `${seed}/${count}`, ...plan, ...held }).play()
+    const changes = options.holdMs === undefined ? aimAtAction(plan, actions, random) : heldFault(run, options.holdMs, count)
+    await new Episode(runner, limits, { seed: `${seed}/${count}`, ...plan, ...changes }).play()
     // Two episodes in close succession would act as one fault that is too long.
     if (limits.profile.longestFaultMs !== undefined) await run.clock.delay(run.clock.nowMs() - beganMs, stopping)
   }
 }
 
 /** `set` and `join` change what the system survives, so each episode asks again. */
-function limitsOf(run: Run, options: AutoFaultOptions = {}): SystemLimits {
-  return systemLimitsOf(run.mode, run.settings, run.cluster.ids.length, wantedKinds(run, options))
+function limitsOf(run: Run, options: AutoFaultOptions): SystemLimits {
+  const limits = systemLimitsOf(run.mode, run.settings, clusterSize(run), wantedKinds(run, options))
+  return options.failoverMs === undefined ? limits : { ...limits, failoverMs: options.failoverMs, knowsTimeouts: true }
 }
 
 function wantedKinds({ mode }: Run, { kinds = defaultKindsOf(mode), alongside = [] }: AutoFaultOptions): FaultKind[] {
@@ -100,7 +111,7 @@ function planEpisode(run: Run, limits: SystemLimits, turn: Turn, random: Random)
   const main = mainKinds[index % mainKinds.length] ?? 'delay'
   const instantKinds = swarm.filter((kind) => INSTANT_KINDS.includes(kind))
   // The lab itself carries out these procedures, and a fault in their middle would test the lab instead of the system.
-  const isAlone = isPlain || main === 'promote' || (main === 'maintenance' && run.mode.driver !== undefined)
+  const isAlone = isPlain || main === 'promote' || ((main === 'maintenance' || main === 'membership') && run.mode.driver !== undefined)
   // A power cut loses only what is not synced yet, which is little unless the disks are slow.
   const needed: FaultKind[] = main === 'powercut' && limits.excluded.disk === undefined ? ['disk'] : []
   const hasFollowUps = !isAlone && victims === undefined
@@ -118,6 +129,18 @@ function planEpisode(run: Run, limits: SystemLimits, turn: Turn, random: Random)
     moments: [...COMMON_MOMENTS, ...(limits.profile.moments ?? [])].filter(() => random.chance(CHANCE.watchesMoment)),
     victim: victims === 'each' ? nodeInTurn(run, run.cluster.ids, index) : drawVictim(run, isPlain ? 1 : CHANCE.victimLeads, random),
   }
+}
+
+/** Returns what `actions=` changes in an episode. */
+function aimAtAction(plan: Omit<EpisodePlan, 'seed'>, actions: ActionSchedule | null, random: Random): Partial<EpisodePlan> {
+  const canAim = !plan.isPlain && plan.victims === undefined && HELD_KINDS.includes(plan.main)
+  if (actions === null || !canAim || !random.chance(CHANCE.aimsAtAction)) return {}
+  const action = actions.draw(random)
+  if (action === null) return {}
+  const nodes = [...new Set([action.node, action.other])]
+  const length = random.chance(CHANCE.aimedIsShort) ? 'short' : plan.length
+  // A background fault would replace the delays of the action's links.
+  return { action: { nodes, begin: () => actions.begin(action) }, victim: random.pick(nodes), length, background: [] }
 }
 
 /** Returns what `hold=` changes in an episode. The leaders take turns, or all nodes if none is known; a later series begins with the next. */
@@ -145,8 +168,7 @@ function drawVictim(run: Run, leaderShare: number, random: Random): EndpointId {
 }
 
 /** Waits until the system has made some progress, but only for a few failovers: one that is stuck gets further faults. */
-async function calm({ run, stopping }: ChaosRunner, random: Random): Promise<void> {
-  const { failoverMs } = limitsOf(run)
+async function calm({ run, stopping }: ChaosRunner, { failoverMs }: SystemLimits, random: Random): Promise<void> {
   let succeeded = 0
   const unlisten = run.history.recorder.listen(({ type }) => {
     if (type === 'ok') succeeded++

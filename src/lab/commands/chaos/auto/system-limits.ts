@@ -6,7 +6,8 @@ import { faultRefusal } from '../../../language/commands/refused-faults.ts'
 /** A shorter fault leaves the clients too few requests to show its effect. */
 const MIN_FAILOVER_MS = 1000
 const ASSUMED_FAILOVER_MS = 1500
-const MIN_NODES_FOR_DAMAGE = 3
+const MIN_NODES_FOR_MINORITY = 3
+const NO_MINORITY = 'one node is no minority of this cluster'
 
 export interface SystemLimits {
   readonly profile: ChaosProfile
@@ -39,9 +40,9 @@ export function systemLimitsOf(mode: Mode, settings: Settings, nodes: number, re
   }
 }
 
-/** Returns the kinds that `faults=auto` asks for without `kinds=`. Saved labs depend on them, so they lack power cuts of real servers. */
+/** Returns the kinds that `faults=auto` asks for without `kinds=`. Saved labs depend on them, so they lack real servers' power cuts and members. */
 export function defaultKindsOf({ driver }: Mode): FaultKind[] {
-  return DRAWN_KINDS.filter((kind) => kind !== 'powercut' || driver === undefined)
+  return DRAWN_KINDS.filter((kind) => driver === undefined || (kind !== 'powercut' && kind !== 'membership'))
 }
 
 /** Also excludes the kinds that are not listed, since the script of one fault may add another. */
@@ -69,6 +70,7 @@ function whyExcluded(
     case 'wipe':
       return unless(profile.survivesWipe === true, 'the system does not promise to survive a lost disk')
     case 'membership':
+      if (mode.driver !== undefined && mode.membership !== undefined) return unless(nodes >= MIN_NODES_FOR_MINORITY, NO_MINORITY)
       return unless(mode.membership !== undefined && mode.operations.includes('join'), 'the lab cannot add a node to this system')
     case 'maintenance':
       return unless((profile.maintenance?.length ?? 0) > 0, 'the system has no planned change of roles')
@@ -78,7 +80,7 @@ function whyExcluded(
       return unless(mode.faults?.lies !== undefined && (profile.liars ?? 0) > 0, 'the system does not promise to survive a lying node')
     case 'damage':
       if (mode.faults?.transport !== 'tcp') return 'chaos damages only the files of real servers'
-      return unless(nodes >= MIN_NODES_FOR_DAMAGE, 'one node is no minority of this cluster')
+      return unless(nodes >= MIN_NODES_FOR_MINORITY, NO_MINORITY)
     default:
       return undefined
   }

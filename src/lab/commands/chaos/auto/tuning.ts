@@ -26,6 +26,11 @@ export const CHANCE = {
   /** A follow-up fault is brief, so that its victim returns to the same situation. */
   followUpIsBrief: 0.6,
 
+  /** An episode aims at an action, if there are any. The others keep their victims, which are mostly leaders. */
+  aimsAtAction: 0.75,
+  /** Such an episode is short, since its moment matters more than its length, and more moments fit into a round. */
+  aimedIsShort: 0.6,
+
   /** A partition has overlapping sides. Most do not, since only a clean split forces a failover. */
   sidesOverlap: 0.3,
   /** Overlapping sides form a ring of majorities, and not a bridge. */
@@ -107,6 +112,8 @@ export const FAILOVERS = {
 
   /** Lets the others commit writes that the node misses. */
   whileMemberIsOut: [0.3, 1],
+  /** Lets the command of a service's `leave` or `join` begin. */
+  beforeFaultInChange: [0.05, 0.4],
   /** Lets requests meet the new roles. */
   afterMaintenance: [0.2, 0.6],
   /** A system that fails over by itself gets the time to do so. */
@@ -129,6 +136,12 @@ export const AMOUNT = {
   duplicatesPercent: [30, 70],
   /** The time of a sync, in percent of a failover. It leaves writes unsynced, but causes no timeout. */
   slowDiskPercent: [6, 20],
+  /** The pause before the next action. An action over slow links takes longer, so several overlap. */
+  betweenActionsMs: [100, 900],
+  /** The delay on the links of an action's nodes. It is far above the jitter of a replay, and a round trip stays below common timeouts. */
+  actionDelayMs: [50, 300],
+  /** The time from an action's start to its fault, in percent of that delay. An action takes up to a few round trips. */
+  beforeAimedFaultPercent: [50, 1200],
   /** Longer than the usual leases. */
   clockJumpSeconds: [1, 20],
 } as const satisfies Record<string, Range>

@@ -1,0 +1,36 @@
+/** What an operator can do to real servers. The driver runs the commands, and the lab stops and starts the nodes. */
+import type { EndpointId } from '../protocol/machine.ts'
+
+export type MemberChange = 'leave' | 'join'
+
+export interface ActionRequest {
+  /** An action, or a `MemberChange`. */
+  readonly name: string
+  readonly node: EndpointId
+  readonly other: EndpointId
+  readonly number: number
+}
+
+export interface ActionExit {
+  /** Null if the program was killed: at its time limit, by the signal, or with its node. */
+  readonly code: number | null
+  /** Without secrets. */
+  readonly output: string
+}
+
+export interface Operator {
+  /**
+   * The nodes that are no certain members. One is `leaving` until its `leave` has succeeded, and keeps its data so long. It is then `out`
+   * until its `join` has succeeded. Clients avoid both.
+   */
+  readonly absent: Map<EndpointId, 'leaving' | 'out'>
+  /** Returns the nodes whose role has this action or change. */
+  nodesWith(name: string): readonly EndpointId[]
+  /** Returns the other nodes of a node's role. */
+  peersOf(id: EndpointId): readonly EndpointId[]
+  /** Whether the node's server must run during the change. */
+  needsServer(change: MemberChange, id: EndpointId): boolean
+  run(request: ActionRequest, signal: AbortSignal): Promise<ActionExit>
+  /** Gives a stopped node the files of a new one. */
+  reset(id: EndpointId): Promise<void>
+}

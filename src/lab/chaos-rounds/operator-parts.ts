@@ -1,0 +1,46 @@
+/** The parts of a round for what the operator of a service does. Its actions also run during all other parts. */
+import { type FaultKind, HELD_KINDS } from '../../protocol/mode-chaos.ts'
+import { allows, chaosStart, hasExternalNodes, type Round } from './round.ts'
+import { LATE_LOADS, lateLoad } from './round-load.ts'
+import { changeOfLoad, changeToPatientLoad, writeBack } from './round-parts.ts'
+import { recoveryCommands } from './round-recovery.ts'
+
+/** In lengths of the first part. A fault must hit one step of an action, which takes many tries. */
+const ACTION_PART_LENGTHS = 4
+
+export function actionPart(round: Round): string[] {
+  const seconds = actionSeconds(round)
+  if (seconds === 0) return []
+  return ['# These faults aim at actions.', ...part(round, [...round.random.shuffle(HELD_KINDS), 'delay'], LATE_LOADS.actions, seconds)]
+}
+
+/** The further kinds are those that strike during a change. `chaos stop` waits for the node's return. */
+export function membershipPart(round: Round): string[] {
+  const seconds = membershipSeconds(round)
+  if (seconds === 0) return []
+  return ['# A node leaves, and joins again.', ...part(round, ['membership', 'partition', 'kill', 'sleep'], LATE_LOADS.members, seconds)]
+}
+
+export function operatorSeconds(round: Round): number {
+  return actionSeconds(round) + membershipSeconds(round)
+}
+
+function actionSeconds(round: Round): number {
+  return round.actions.length > 0 && HELD_KINDS.some((kind) => allows(round, kind)) ? ACTION_PART_LENGTHS * round.seconds : 0
+}
+
+function membershipSeconds(round: Round): number {
+  return hasExternalNodes(round) && allows(round, 'membership') ? round.seconds : 0
+}
+
+function part(round: Round, kinds: readonly FaultKind[], load: number, seconds: number): string[] {
+  return [
+    ...changeOfLoad(round, () => lateLoad(round, load, seconds * 1000)),
+    ...writeBack(round),
+    chaosStart(round, `kinds=${kinds.filter((kind) => allows(round, kind)).join(',')}`),
+    `wait ${seconds}s`,
+    'chaos stop',
+    ...changeToPatientLoad(round, 'inTurn'),
+    ...recoveryCommands(round),
+  ]
+}

@@ -1,0 +1,56 @@
+/** Executes `act`: runs an action of the service file. */
+import type { ActionRequest, Operator } from '../../drivers/operator.ts'
+import { assert } from '../../protocol/assert.ts'
+import type { EndpointId } from '../../protocol/machine.ts'
+import { MAX_ACTION_NUMBER } from '../../protocol/mode-chaos.ts'
+import type { ActCommand } from '../language/command-ast.ts'
+import type { Run } from '../run/run.ts'
+import { type CommandScope, resolveOneNode } from './command-context.ts'
+import { type CommandOutcome, fail, ok, Refusal, unknown, value } from './command-outcome.ts'
+import { missingProgramField } from './exec-command.ts'
+
+/** Chaos runs hundreds of actions, and the record keeps the answer of each. */
+const MAX_OUTPUT_CHARACTERS = 2_000
+
+export async function executeAct(scope: CommandScope, { action, nodes, other, number }: ActCommand): Promise<CommandOutcome> {
+  const { run, signal } = scope
+  const node = await resolveOneNode(scope, nodes, 'act')
+  refuseOtherRole(run, action, node)
+  const second = other === null ? (runningPeers(run, node)[0] ?? node) : await resolveOtherNode(scope, other)
+  return runAction(run, { name: action, node, other: second, number: number ?? numberOfSeed(run) }, signal)
+}
+
+export async function runAction(run: Run, request: ActionRequest, signal: AbortSignal): Promise<CommandOutcome> {
+  const exit = await operatorOf(run).run(request, signal)
+  const output = exit.output.trim().slice(-MAX_OUTPUT_CHARACTERS)
+  if (exit.code === 0) return output === '' ? ok() : value(output)
+  const said = output === '' ? '' : `: ${output.replace(/\s+/g, ' ')}`
+  if (exit.code === null) return unknown('timeout', `the program was killed before it had finished${said}`)
+  return { ...fail('exit', `code ${exit.code}${said}`), ...missingProgramField(exit.code) }
+}
+
+export async function resolveOtherNode(scope: CommandScope, set: ActCommand['nodes']): Promise<EndpointId> {
+  const other = await resolveOneNode(scope, set, 'other=')
+  if (!scope.run.cluster.ids.includes(other)) throw new Refusal(`other= takes a node of the service, and ${other} is none`)
+  return other
+}
+
+export function operatorOf({ driver: { operator } }: Run): Operator {
+  assert(operator !== undefined, 'only a service has the commands of an operator')
+  return operator
+}
+
+export function refuseOtherRole(run: Run, name: string, node: EndpointId): void {
+  const able = operatorOf(run).nodesWith(name)
+  if (!able.includes(node)) throw new Refusal(`the service file has "${name}" only for ${able.join(' ')}`)
+}
+
+/** Returns the other members of the node's role that run. */
+export function runningPeers(run: Run, node: EndpointId): EndpointId[] {
+  const { peersOf, absent } = operatorOf(run)
+  return run.views().flatMap(({ id, state }) => (state === 'live' && peersOf(node).includes(id) && !absent.has(id) ? id : []))
+}
+
+export function numberOfSeed({ options }: Run): number {
+  return Math.abs(options.seed) % (MAX_ACTION_NUMBER + 1)
+}

@@ -1,0 +1,46 @@
+/** Writes the bug report of a run into its folder, in place of an earlier one. */
+import { realpathSync } from 'node:fs'
+import { join } from 'node:path'
+import type { Variables } from '../../../protocol/application/credentials.ts'
+import { writeFileAtomically } from '../../../util/io/atomic-write.ts'
+import { baseOfRun } from '../../run/recording/run-folder.ts'
+import { distinctViolations, findingKey } from '../findings.ts'
+import { isInside, labText } from '../printing/lab-text.ts'
+import type { Recording } from '../recording/recording.ts'
+import { violationsOf } from '../violation.ts'
+import { bugReport } from './bug-report.ts'
+import { findingOf } from './finding.ts'
+import { REPORT_FOLDER, reportFolderOf, writeReportFolder } from './report-folder.ts'
+import { BUG_REPORT_FILE } from './report-text.ts'
+import type { ReportedLab } from './reported-lab.ts'
+
+export interface WrittenReport {
+  readonly file: string
+  readonly hasFolder: boolean
+  /** Whether a file of that folder has lost a line to a mask. */
+  readonly isMasked: boolean
+  readonly labText: string
+  readonly project: string
+}
+
+export async function writeReport(runFolder: string, recording: Recording, lab: ReportedLab, inherited: Variables): Promise<WrittenReport> {
+  const finding = findingOf(lab)
+  const project = recording.labDir ?? projectOf(runFolder, recording)
+  const text = labText(lab.script, recording, { check: finding.check, project }) ?? ''
+  const all = distinctViolations(recording.result === null ? [] : violationsOf(recording.result))
+  const others = all.filter((other) => findingKey(other) !== findingKey(lab.violation))
+  const input = { recording, lab, labText: text, project, inherited, runFolder, others }
+  const attached = reportFolderOf(input, finding.check)
+  if (attached !== null) writeReportFolder(join(runFolder, REPORT_FOLDER), attached)
+  const file = join(runFolder, BUG_REPORT_FILE)
+  writeFileAtomically(file, await bugReport(input, finding, attached))
+  return { file, hasFolder: attached !== null, isMasked: attached?.files.some(({ isMasked }) => isMasked) === true, labText: text, project }
+}
+
+/** Returns the folder to which the lab's paths are relative: that of the runs if it holds the user's files, and else the current one. */
+function projectOf(runFolder: string, { mode, settings }: Recording): string {
+  const base = baseOfRun(realpathSync(runFolder))
+  const paths = mode.settings.flatMap(({ name, isPath, defaultValue }) => (isPath && settings[name] !== defaultValue ? settings[name] : []))
+  const files = [mode.source?.path, ...paths].filter((path) => path !== undefined)
+  return base !== null && files.some((path) => isInside(base, path)) ? base : process.cwd()
+}

@@ -1,0 +1,35 @@
+import { describe, expect, test } from 'vitest'
+import { operatedService } from './operated-service.ts'
+
+describe.runIf(process.platform === 'linux')("an operator's commands", () => {
+  test('get their arguments, and a node loses its data only after it has left', async () => {
+    const { code, err } = await operatedService({
+      actions: {
+        say: ['echo', '{name} {other.name} {number}'],
+        mark: ['touch', '{dir}/mark'],
+        marked: ['test', '-e', '{dir}/mark'],
+        hang: { run: ['sleep', '600'], within: '100ms' },
+      },
+      leave: ['sh', '-c', 'test -e allowed && test -e "{dir}/mark"'],
+      join: ['touch', 'joined-{name}-{other.name}'],
+    }).run([
+      'act n2 say other=n3 number=7\nn2 n3 7',
+      'act n1 hang\nunknown timeout',
+      'act n2 mark',
+      'join n2\nrefused*',
+      'leave n2 timeout=100ms\nunknown timeout',
+      'kill n2\nrefused*',
+      'exec touch allowed',
+      'join n2 other=n3',
+      'exec test -e joined-n2-n3',
+      'act n2 marked\nfail exit',
+      'put a 1 via=n2 timeout=30s',
+    ])
+    expect(code, err).toBe(0)
+  })
+
+  test('a forbidden line of a log fails the lab', async () => {
+    const { code, suite } = await operatedService({ fatal: ['compacting * entries'] }).run(['act n2 compact', 'put a 1 timeout=30s'])
+    expect([code, suite.incidents.map(({ kind }) => kind)]).toEqual([1, ['log']])
+  })
+})
