@@ -1,8 +1,9 @@
 #!/bin/sh
-# Starts one node of Debian's RabbitMQ. Usage: node.sh DIR REAL FRONT DIST_PORT TICKTIME
+# Starts one node of RabbitMQ. Usage: node.sh DIR REAL FRONT DIST_PORT TICKTIME
 dir=$1 real=$2 front=$3 port=$4 ticktime=$5
 server=/usr/lib/rabbitmq/bin/rabbitmq-server
-[ -x $server ] || { echo "$server is missing. Install it with: sudo apt install rabbitmq-server" >&2; exit 1; }
+[ -z "$RABBITMQ_PREFIX" ] || { server=$RABBITMQ_PREFIX/lib/rabbitmq/sbin/rabbitmq-server; PATH=$RABBITMQ_PREFIX/bin:$PATH; }
+[ -x "$server" ] || { echo "$server is missing. Install it with: sudo apt install rabbitmq-server" >&2; exit 1; }
 
 export HOME="$dir" RABBITMQ_MNESIA_BASE="$dir/data" RABBITMQ_LOG_BASE="$dir/log" RABBITMQ_LOGS=-
 export RABBITMQ_CONFIG_FILE="$dir/rabbitmq.conf" RABBITMQ_ENABLED_PLUGINS_FILE="$dir/enabled_plugins"
@@ -22,5 +23,6 @@ export ERL_EPMD_PORT=14369
 distribution="-name rabbit@$front -erl_epmd_port $port"
 # Several VMs share the processors, so each has one scheduler, which does not spin.
 schedulers="+S 1:1 +SDcpu 1:1 +sbwt none +sbwtdcpu none +sbwtdio none"
-export RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS="$schedulers $distribution -kernel net_ticktime $ticktime"
-exec $server
+export RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS="$schedulers $distribution -kernel net_ticktime $ticktime -run file script $dir/admin.script"
+cp ./admin.script "$dir"
+exec "$server"
