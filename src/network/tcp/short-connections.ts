@@ -12,6 +12,7 @@ import type { NamedUnixSocket } from './unix-sockets.ts'
 
 /** The kernel's timers and file times advance in ticks of up to 10 ms, and /proc rounds them once more. */
 const CLOCK_ERROR_MS = 25
+const TIME_WAIT_MS = 60_000
 
 /** A period, in the milliseconds of `Date.now()`, since file times use that clock. `toMs` is Infinity while it lasts. */
 interface Period {
@@ -36,7 +37,7 @@ export class ShortConnections {
   readonly #relaySources = new Set<string>()
   #toolRuns: Period[] = []
   /** The previous traces; null before the first ones of a fault, which only say what was there before it. */
-  #previous: { readonly startMs: number; readonly connections: ReadonlySet<string> } | null = null
+  #previous: { readonly startMs: number; readonly keys: readonly string[]; readonly connections: ReadonlySet<string> } | null = null
 
   /** `labSource` is the IP address from which the lab itself calls members. */
   constructor(labSource: string) {
@@ -50,7 +51,7 @@ export class ShortConnections {
   /** Records that a tool, such as a probe's command, starts. It may call any member directly. Call the result when it has ended. */
   addToolRun(): () => void {
     const run = { fromMs: Date.now(), toMs: Number.POSITIVE_INFINITY }
-    if (this.#previous === null) this.#forgetToolRunsBefore(run.fromMs - 60_000)
+    if (this.#previous === null) this.#forgetToolRunsBefore(run.fromMs - TIME_WAIT_MS)
     this.#toolRuns.push(run)
     return () => {
       run.toMs = Date.now()
@@ -67,8 +68,9 @@ export class ShortConnections {
     const { startMs, open, closed } = traces
     const found = [...this.#findTcp(traces), ...this.#findUnix(traces)]
     const keys = [...open, ...closed].flatMap(({ local, remote }) => [connectionKey(local, remote), connectionKey(remote, local)])
-    this.#previous = { startMs, connections: new Set(keys) }
-    this.#forgetToolRunsBefore(startMs - CLOCK_ERROR_MS)
+    // A reading of /proc skips rows while the table changes, so a connection may seem new long after its tool has ended.
+    this.#previous = { startMs, keys, connections: new Set([...keys, ...(this.#previous?.keys ?? [])]) }
+    this.#forgetToolRunsBefore(startMs - TIME_WAIT_MS - CLOCK_ERROR_MS)
     return [...new Set(found)].map((where) => `an unknown process called ${where}, outside the network that the lab controls`)
   }
 
@@ -83,7 +85,7 @@ export class ShortConnections {
       if (!members.has(called) || previous.connections.has(connectionKey(local, remote))) return []
       if (caller.host === this.#labSource || this.#relaySources.has(formatAddress(caller))) return []
       // TIME_WAIT begins when the second end closes. If that is the member, the caller may have ended long before.
-      return this.#didToolRun(memberClosedFirst ? earliestMs : previous.startMs, latestMs) ? [] : [`${members.get(called)} at ${called}`]
+      return this.#didToolRun(memberClosedFirst ? earliestMs : Math.min(earliestMs, previous.startMs), latestMs) ? [] : [`${members.get(called)} at ${called}`]
     })
   }
 
