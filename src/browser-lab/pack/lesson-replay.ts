@@ -1,9 +1,10 @@
 /** Plays the link of a lesson as the page does, for `splitbrain mark`. */
+
 import { resolve } from 'node:path'
 import { progressOf } from '../../course/lessons/lesson-builder.ts'
 import { countUnanswered } from '../../course/lessons/player/questions.ts'
 import { isFinished, type LessonReplayer, type PlayedLesson } from '../../course/marking/lessons/mark-lessons.ts'
-import { parseLink } from '../run/link.ts'
+import { mayHaveFinished, parseLink } from '../run/link.ts'
 import { RecordedRun } from '../run/recorded-run.ts'
 import type { CatchUp } from '../run/recording.ts'
 import { replay } from '../run/replay.ts'
@@ -19,7 +20,10 @@ export const replayLesson: LessonReplayer = async ({ fragment, file, baseDir }, 
       if (run.player === null) throw new Error(`${file} is no lesson`)
       const { state } = run.player
       const isExact = catchUp === undefined && run.hash === recording.origin?.hash
-      return { progress: progressOf(state, ''), unanswered: countUnanswered(state), isExact }
+      const progress = progressOf(state, '')
+      // In a run that differs, a step may fail only here.
+      const stepsRun = isExact ? [...state.blocks.values()].filter(({ status }) => status !== 'skipped').length : progress.steps
+      return { stepsRun, mayHaveFinished: mayHaveFinished(fragment), progress, unanswered: countUnanswered(state), isExact }
     } finally {
       run.stop()
     }

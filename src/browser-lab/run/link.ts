@@ -70,7 +70,7 @@ export function parseLink(fragment: string): Recording {
   const all = [...new URLSearchParams(withView(fragment, false))]
   if (all.some(([name]) => name === 'view')) throw new Refused(`The link names an unknown view. Write ${PICTURE_ALONE}, or leave it out`)
   const lab = labOf(all.filter(([name]) => LAB_FIELDS.includes(name)))
-  const fields = all.filter(([name]) => !LAB_FIELDS.includes(name) && !('lesson' in lab && name === 'card'))
+  const fields = all.filter(([name]) => !LAB_FIELDS.includes(name) && !('lesson' in lab && (name === 'card' || name === 'finished')))
   const runFields = 'mode' in lab ? RUN_FIELDS : LESSON_RUN_FIELDS
   if (!fields.some(([name]) => runFields.includes(name))) return newRecording(withSettings(lab, fields))
   const { build = '', hash = '' } = Object.fromEntries(fields.splice(-2))
@@ -127,4 +127,15 @@ function inputOf([type, value]: Field): TimedInput {
   if (isOneOf(NUMBER_INPUTS, type) && /^\d{1,4}$/.test(argument ?? '')) return { type, atMs, index: Number(argument) }
   if (isOneOf(PLAIN_INPUTS, type) && argument === undefined) return { type, atMs }
   throw new Refused('The link has a part that this page does not know. It is damaged, or comes from a newer version')
+}
+
+/** Notes in the link of a lesson that its author has also finished that lesson, although this link may not show it. */
+export function withFinishedNote(fragment: string): string {
+  return fragment.replace('&until=', '&finished=yes&until=')
+}
+
+/** The pages of 0.6.0 and earlier made no such note. */
+export function mayHaveFinished(fragment: string): boolean {
+  const fields = new URLSearchParams(fragment)
+  return fields.has('finished') || /^0\.[0-6]\./.test(fields.get('build') ?? '')
 }

@@ -1,15 +1,18 @@
 /** `splitbrain mark`: marks student submissions against the teacher's answer key. */
 
+import { statSync } from 'node:fs'
 import { findChallengeKey, findExercise } from '../../course/exercise-lookup.ts'
 import { loadAnswerKey } from '../../course/marking/answer-key.ts'
+import { formatPlatformTotals } from '../../course/marking/csv/platform-totals.ts'
 import { formatTotalsCsv } from '../../course/marking/csv/totals.ts'
 import { type CsvDialect, SEPARATORS } from '../../course/marking/csv/writer.ts'
 import { makeHandout } from '../../course/marking/handout.ts'
 import type { MarkRequest, StudentMarked } from '../../course/marking/marking-types.ts'
-import { formatMarksTable, formatStudentResult, formatTotalsTable } from '../../course/marking/terminal-output.ts'
+import { formatChangedTotals, formatMarksTable, formatStudentResult, formatTotalsTable } from '../../course/marking/terminal-output.ts'
 import { folderFlagFor } from '../../lab/run/recording/run-folder.ts'
 import { UsageError } from '../../lab/usage-error.ts'
 import { combineExitCodes } from '../../report/exit-codes.ts'
+import { attempt } from '../../util/attempt.ts'
 import { exit } from '../../util/exit-code-table.ts'
 import { commandHint, shellQuote } from '../../util/io/command-hint.ts'
 import { MARKING_WARNING } from '../../util/io/macos.ts'
@@ -50,6 +53,7 @@ export async function markCommand(baseContext: CliContext, solutions: readonly s
     ])
   if (csv === undefined) throw new UsageError('--csv FILE is required for the marks; use - for standard output')
   if (totals === '-' && csv === '-') throw new UsageError('--csv and --totals cannot both use standard output. Name a file for one of them')
+  if (totals === undefined && flags.totalsFor !== undefined) throw new UsageError('--totals-for needs a file. Add --totals FILE')
   if (totals !== undefined && flags.shard !== undefined)
     throw new UsageError('a shard has only some of the marks. Join the tables, and then mark into the joined table with --totals')
   checkWritable(totals === undefined ? [csv] : [csv, totals])
@@ -76,6 +80,7 @@ export async function markCommand(baseContext: CliContext, solutions: readonly s
     ...(otherKeys.length > 0 && { otherKeys }),
     ...(totals !== undefined && totals !== '-' && { totals }),
     continueTable: (handIns, names) => marks.continueWith(handIns, names),
+    isDecided: (row) => marks.hasPointsFor(row),
     ...baseDirOption(flags),
   }
   const onMarked = (marked: StudentMarked): void => {
@@ -105,8 +110,16 @@ export async function markCommand(baseContext: CliContext, solutions: readonly s
   const sums = marks.totals(result.labs ?? [])
   if (isWhole && (sums.labs.length > 1 || totals !== undefined)) printLines(humanOutput, formatTotalsTable(sums))
   const unwritten = isWhole || totals === undefined ? [] : ['the totals were not written. Run the same command again']
-  for (const warning of [...(result.warnings ?? []), ...marks.warnings, ...unwritten]) printLines(context.stderr, [`warning: ${warning}`])
-  if (isWhole && totals !== undefined) writeOutputOrPrint(context, totals, formatTotalsCsv(sums, marks.dialect))
+  const hasFolder = solutions.some((path) => attempt(() => statSync(path).isDirectory()))
+  const review = marks.review(isWhole && hasFolder ? (result.labs ?? []) : [])
+  const written =
+    flags.totalsFor === undefined
+      ? { text: formatTotalsCsv(sums, marks.dialect), warnings: [] }
+      : formatPlatformTotals(sums, flags.totalsFor)
+  for (const warning of [...(result.warnings ?? []), ...marks.warnings, ...review.warnings, ...written.warnings, ...unwritten])
+    printLines(context.stderr, [`warning: ${warning}`])
+  if (isWhole && totals !== undefined) writeOutputOrPrint(context, totals, written.text)
+  printLines(humanOutput, formatChangedTotals(review.changes))
   return combineExitCodes([result.code, code])
 }
 

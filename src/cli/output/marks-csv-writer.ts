@@ -1,5 +1,7 @@
 /** Writes students' marks as they arrive, to standard output or a CSV file. An existing file is continued, not replaced. */
+
 import { appendFileSync, readFileSync, statSync } from 'node:fs'
+import type { MarkingReview } from '../../course/marking/csv/marking-review.ts'
 import { MarksTable } from '../../course/marking/csv/marks-table.ts'
 import { type Totals, totalsOf } from '../../course/marking/csv/totals.ts'
 import type { CsvDialect } from '../../course/marking/csv/writer.ts'
@@ -46,8 +48,9 @@ export class MarksFile {
 
   /** Returns the `work` of the hand-ins that the file already has marks for. Call before adding rows. */
   continueWith(handIns: readonly HandInIdentity[], names: readonly StudentName[]): ReadonlySet<string> {
-    // A later lab may add a column, and a header on standard output cannot be changed.
-    if (this.#file === null && new Set(handIns.map(({ lab }) => lab)).size > 1) this.#isIncremental = false
+    // A later lab or platform may add a column, and a header on standard output cannot be changed.
+    if (this.#file === null && new Set(handIns.map(({ lab, isLate }) => `${lab} ${isLate === undefined}`)).size > 1)
+      this.#isIncremental = false
     const before = this.#table.text()
     const marked = this.#table.continueWith(handIns, names)
     if (this.#table.text() !== before) {
@@ -65,15 +68,24 @@ export class MarksFile {
     return totalsOf(this.#table.marks, labs)
   }
 
+  hasPointsFor({ work, block }: MarkRow): boolean {
+    return this.#table.hasPoints(work, block)
+  }
+
   get warnings(): readonly string[] {
     return this.#table.warnings
+  }
+
+  review(wholeLabs: readonly string[]): MarkingReview {
+    return this.#table.review(wholeLabs)
   }
 
   add(rows: readonly MarkRow[]): void {
     this.#hasChanges = true
     const hasNewHeader = this.#table.addColumnsFor(rows)
-    const canAppend = this.#written !== '' && !hasNewHeader
+    const { edits } = this.#table
     const text = this.#table.add(rows)
+    const canAppend = this.#written !== '' && !hasNewHeader && this.#table.edits === edits
     // Append the new rows. If the header has not been written yet, or has changed, write the whole table instead.
     if (this.#isIncremental && this.#writeError === null) this.#write(canAppend ? text : this.#table.text(), canAppend)
   }

@@ -61,7 +61,12 @@ export async function markClass(
     await marker.mark(submissions, {
       begin: (student) => onStart?.(student, due.length),
       finish: (submission, result) => {
-        const named = { ...result, rows: result.rows.map((row) => ({ ...row, ...lab })), ...(labs.length > 1 && { lab: lab.lab }) }
+        const { solutionHash, isLate } = submission
+        const named = {
+          ...result,
+          rows: result.rows.map((row) => ({ ...row, ...lab, solutionHash, isLate })),
+          ...(labs.length > 1 && { lab: lab.lab }),
+        }
         marked.set(submission, named)
         report(named)
       },
@@ -78,7 +83,7 @@ export async function markClass(
     students: students.size,
     alreadyMarked: new Set(handIns.map(({ student }) => student)).size - students.size,
     warnings: [...warnings, ...keyWarnings],
-    code: signal.aborted ? exit.interrupted : combineExitCodes(results.map(exitCodeOf)),
+    code: signal.aborted ? exit.interrupted : combineExitCodes(results.map((result) => exitCodeOf(result, request))),
     ms: performance.now() - startedMs,
   }
 }
@@ -90,6 +95,6 @@ function keyWarningsOf(results: readonly StudentMarked[]): string[] {
   return [...texts].map((text) => `in the answer key, ${text} (seen in the run of ${studentOf(text)})`)
 }
 
-function exitCodeOf({ rows, hasUnsavedRun }: StudentMarked): number {
-  return hasUnsavedRun || rows.some(({ result }) => result === 'not marked') ? exit.environment : exit.passed
+function exitCodeOf({ rows, hasUnsavedRun }: StudentMarked, { isDecided }: MarkRequest): number {
+  return hasUnsavedRun || rows.some((row) => row.result === 'not marked' && isDecided?.(row) !== true) ? exit.environment : exit.passed
 }

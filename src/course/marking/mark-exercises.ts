@@ -22,7 +22,7 @@ export function exerciseMarker(
 ): Marker<ParsedSubmission & ClassSubmission> {
   const request: MarkRequest = { ...given, simulated: given.simulated === true || key.source.lab.simulated === true }
   for (const labRun of key.source.lab.runs) runOptionsForLab({ source: key.source, labRun }, { ...request, seed: '0' })
-  const parsed = files.map((file) => ({ ...file, ...fingerprintsOf(key.source.text, file), ...parseSubmission(key, file, request) }))
+  const parsed = files.map((file) => ({ ...file, ...fingerprintsOf(key.source.text, file, []), ...parseSubmission(key, file, request) }))
   return {
     submissionsIn: (slice) => submissionsInSlice(parsed, slice),
     mark: async (submissions, progress) => {

@@ -9,6 +9,9 @@ export interface MarkRow {
   /** The lab's name and title. `markClass` adds them. */
   readonly lab?: string
   readonly title?: string
+  /** See `Fingerprinted` and `StudentName`. `markClass` adds these too. */
+  readonly solutionHash?: string | undefined
+  readonly isLate?: boolean | undefined
   /** The name of the `lab todo` block. */
   readonly block: string
   /** Null if the points could not be determined; `result` says why. */

@@ -6,6 +6,12 @@ export interface StudentName {
   readonly student: string
   /** The name that versions up to 0.5.0 gave to the same submission. They took each file for a student. */
   readonly earlierName: string
+  /** Whether `student` ends in the id that Moodle or Canvas has given. */
+  readonly hasPlatformId?: boolean
+  /** The name of the folder into which the platform's archive was unpacked. */
+  readonly archive?: string | undefined
+  /** Undefined unless a platform says whether the work was late. */
+  readonly isLate?: boolean | undefined
 }
 
 export interface Fingerprinted {
@@ -13,6 +19,8 @@ export interface Fingerprinted {
   readonly work: string
   /** The same under the student's earlier name. */
   readonly earlierWork: string
+  /** A hash of only the student's work for this lab, without the name, the key and the rest of the file. */
+  readonly solutionHash?: string
 }
 
 export interface LabName {
@@ -25,6 +33,8 @@ export interface HandInIdentity extends StudentName, Fingerprinted, LabName {}
 
 export interface MarkRequest {
   readonly solutions: readonly string[]
+  /** Whether the table has the teacher's points for a row that could not be marked. */
+  isDecided?(row: MarkRow): boolean
   readonly key: string
   /** The further keys of an assignment. All keys are then labs, or folders of labs. */
   readonly otherKeys?: readonly string[]

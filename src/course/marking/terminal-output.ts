@@ -1,7 +1,9 @@
 /** Formats marking results for the terminal: a few lines per student, and a summary table. */
+
 import { formatReportDuration } from '../../report/formats/reporter-phrases.ts'
 import { alignColumns } from '../../util/aligned-columns.ts'
 import { commandHint } from '../../util/io/command-hint.ts'
+import type { TotalChange } from './csv/marking-review.ts'
 import type { Totals } from './csv/totals.ts'
 import { isSimulated, type MarkRow, sanitiseLine } from './mark-row.ts'
 import type { MarkResult, StudentMarked } from './marking-types.ts'
@@ -45,6 +47,11 @@ export function formatTotalsTable({ labs, students }: Totals): readonly string[]
     [student, total ?? 'none', ...points, note].map((cell) => sanitiseLine(String(cell))),
   )
   return ['', ...alignColumns([['student', 'total', ...labs.map(sanitiseLine), ''], ...cells])]
+}
+
+export function formatChangedTotals(changes: readonly TotalChange[]): string[] {
+  const rows = changes.map(({ student, before, after }) => [sanitiseLine(student), String(before ?? 'none'), String(after ?? 'none')])
+  return rows.length === 0 ? [] : ['', ...alignColumns([['totals that this run has changed', 'before', 'now'], ...rows])]
 }
 
 function formatPoints({ points, of, result, runs }: MarkRow): string {

@@ -50,7 +50,13 @@ export const outputKinds = {
   /** A table of marks is continued and never replaced. Its parser refuses any other file, and names the columns that are missing. */
   marks: { name: 'a table of marks', recognises: () => true },
   /** A column behind `note` is the teacher's, and must not be lost. */
-  totals: { name: 'a table of totals', recognises: (text) => /^student([,;\t])total\1(?:.*\1)?note\n/.test(text) },
+  totals: {
+    name: 'a table of totals',
+    recognises: (text) =>
+      /^student([,;\t])total\1(?:.*\1)?note\n|^Identifier,Full name,Grade,Last modified \(grade\)\n|^Student,ID,SIS User ID,SIS Login ID,Section,Splitbrain\n/.test(
+        text,
+      ),
+  },
   /** `extra_data.not_marked` is our own field. The placeholder that `run_autograder` writes before it starts `mark` has it too. */
   gradescope: {
     name: 'a result of Splitbrain for Gradescope',

@@ -34,7 +34,7 @@ export function attackMarker(
   { replayAttacks: replay, page }: AttackServices,
   signal: AbortSignal,
 ): Marker<Submission> {
-  const all = files.map((file) => ({ ...file, ...fingerprintsOf(source.text, file) }))
+  const all = files.map((file) => ({ ...file, ...fingerprintsOf(source.text, file, names) }))
   const rounds: readonly Round[] = challenge.repair === null ? ['attack'] : ['attack', 'repair']
   // Saved labs of a short challenge are often equal, and equal lines always give the same result.
   const replays = new Map<string, Promise<ReplayResult>>()

@@ -35,7 +35,9 @@ export function readGames({ file, content }: SubmissionFile, key: AnswerKey, nam
   const found = readBlocks(file, content.text, key)
   const inHandout = findLinks(key.source.text)
   let whyNoGame = found.rejected.size === 0 ? 'it has no link to a run, and no block "lab todo attack"' : undefined
-  for (const fragment of findLinks(content.text).filter((link) => !inHandout.includes(link))) {
+  const links = findLinks(content.text).filter((link) => !inHandout.includes(link))
+  const own = links.filter((link) => names.includes(lessonOfLink(link) ?? ''))
+  for (const fragment of own.length > 0 ? own : links) {
     const name = lessonOfLink(fragment)
     if (name === null) whyNoGame = 'the link is of a free lab, and not of this challenge'
     else if (!names.includes(name))

@@ -1,17 +1,24 @@
 /** In-memory model of the marks CSV. A later marking run extends the table without losing existing rows or columns. */
+
 import { groupBy } from '../../../util/group-by.ts'
 import type { MarkRow } from '../mark-row.ts'
 import type { HandInIdentity, StudentName } from '../marking-types.ts'
+import { HandInHistory } from './hand-in-history.ts'
 import { groupHandIns, type HandIn, mergeHandIns } from './hand-ins.ts'
+import { type MarkingReview, reviewTotals, teachersRowWarnings } from './marking-review.ts'
 import { mixtureWarnings } from './mixture-warnings.ts'
 import { CI_SLICE_COLUMN, parseMarksCsv, REQUIRED_COLUMNS } from './reader.ts'
+import type { StoredRow } from './stored-row.ts'
+import { type Identities, identifyStudents, namesakeWarnings } from './student-identity.ts'
 import type { StoredMark } from './totals.ts'
+import { totalsOf } from './totals.ts'
 import {
   type CsvDialect,
   extraColumnsOf,
   formatCsvHeader,
   formatCsvLine,
   LAB_COLUMN,
+  LATE_COLUMN,
   MARK_COLUMNS,
   markRowCells,
   OWN_COLUMNS,
@@ -23,15 +30,28 @@ import {
 
 type Cells = readonly string[]
 
+const SUM_ROW = /^\s*(?:sum|total|average|mean)?\s*$/i
+
+/** What the table knows of the marking that continues it. */
+interface MarkingRun extends Identities {
+  readonly handIns: readonly HandInIdentity[]
+  /** The students who have a file in the folder. */
+  readonly present: ReadonlySet<string>
+  readonly earlierMarks: readonly StoredMark[]
+  readonly history: HandInHistory
+}
+
 export class MarksTable {
   readonly dialect: CsvDialect
   #columns: readonly string[]
-  #existingRows: readonly Cells[]
+  #existingRows: Cells[]
   readonly #added: { readonly student: string; readonly cells: Cells }[] = []
   /** By `MarkRow.work`: the name and the fingerprint that the table has for that submission, if they are the earlier ones. */
   readonly #earlier = new Map<string, Pick<MarkRow, 'student' | 'work'>>()
   #needsRewrite: boolean
   #hasSepLine: boolean
+  #edits = 0
+  #run: MarkingRun | null = null
 
   /** Loads the table from the file's contents (`text`, empty for a new file). Throws UsageError if it is not a marks table. */
   constructor(file: string, text: string, dialect: CsvDialect) {
@@ -44,18 +64,19 @@ export class MarksTable {
     // Cells beyond the last header column (a teacher's notes) keep their position, and new columns go after them.
     const width = rows.reduce((most, cells) => Math.max(most, cells.findLastIndex((cell) => cell !== '') + 1), head.length)
     this.#columns = [...Array.from({ length: width }, (_, at) => head[at] ?? ''), ...missing]
-    const filled = rows.filter((cells) => cells.some((cell) => cell.trim() !== ''))
-    this.#existingRows = filled
-    const numbers = new Map(
-      [...this.#handIns().values()].flat().flatMap(({ number, rows: own }) => own.map((cells) => [cells, number] as const)),
-    )
-    this.#existingRows = filled.map((cells) => this.#withHandInNumber(cells, numbers.get(cells) ?? 1))
+    this.#existingRows = rows.filter((cells) => cells.some((cell) => cell.trim() !== ''))
+    this.#numberHandIns()
     this.#needsRewrite = missing.length > 0 || !text.endsWith('\n')
   }
 
   /** Whether the file must be rewritten before rows can be appended, because its columns or cells changed, or it lacks a final newline. */
   get needsRewrite(): boolean {
     return this.#needsRewrite
+  }
+
+  /** Grows with each change of a cell. */
+  get edits(): number {
+    return this.#edits
   }
 
   /** Which shares of the student submissions this table covers, as given to `--shard`, such as `2/5`. */
@@ -118,12 +139,13 @@ export class MarksTable {
   /** The rows that count towards a total. A row of the teacher's counts only if it names a lab, since it may be a total itself. */
   get marks(): readonly StoredMark[] {
     return this.#rows()
-      .filter((cells) => !this.#isTeachers(cells) || this.#cell(cells, LAB_COLUMN) !== '')
+      .filter((cells) => !this.#isTeachers(cells) || (this.#cell(cells, LAB_COLUMN) !== '' && !SUM_ROW.test(this.#studentOf(cells))))
       .map((cells) => ({
         student: this.#studentOf(cells),
         lab: this.#cell(cells, LAB_COLUMN),
         block: this.#cell(cells, 'block'),
         points: this.#cell(cells, 'points'),
+        isLate: this.#cell(cells, LATE_COLUMN) !== '',
         handIn: this.#isTeachers(cells) ? null : { number: Number(this.#cell(cells, 'handin')), work: this.#cell(cells, 'work') },
       }))
   }
@@ -143,6 +165,7 @@ export class MarksTable {
       const labelled = handIn?.student === student ? this.#withCell(cells, LAB_COLUMN, handIn.lab) : cells
       return student === name ? labelled : this.#withCell(labelled, STUDENT_COLUMN, student)
     })
+    this.#beginRun(handIns, names)
     const rowsByStudent = groupBy(this.#existingRows, (cells) => this.#studentOf(cells))
     for (const { student, earlierName, work, earlierWork } of handIns) {
       const own = rowsByStudent.get(student) ?? []
@@ -152,6 +175,49 @@ export class MarksTable {
     }
     const { marked } = this
     return new Set(handIns.map(({ work }) => work).filter((work) => marked.has(this.#earlier.get(work)?.work ?? work)))
+  }
+
+  #beginRun(given: readonly HandInIdentity[], names: readonly StudentName[]): void {
+    const present = new Set([...names, ...given].map(({ student }) => student))
+    const identities = identifyStudents(this.#storedRows(), given, present)
+    // Two names that have become one may each have had a first hand-in.
+    if (identities.warnings.length > 0) this.#numberHandIns()
+    const handIns = given.map((handIn) => this.#withAlias(handIn, identities))
+    this.#run = { ...identities, handIns, present, earlierMarks: this.marks, history: new HandInHistory(this.#storedRows()) }
+    for (const handIn of handIns) this.#run.history.resume(handIn)
+  }
+
+  /** Call after the last row. `wholeLabs` are those for which the run has seen the work of the whole class. */
+  review(wholeLabs: readonly string[]): MarkingReview {
+    if (this.#run === null) return { changes: [], warnings: [] }
+    const { handIns, present, earlierMarks, history } = this.#run
+    const { marks } = this
+    const totals = totalsOf(marks, [])
+    const { changes, warnings } = reviewTotals(totalsOf(earlierMarks, []), totals, history.notes)
+    const students = new Set(marks.flatMap(({ student, handIn }) => (handIn === null ? [] : student)))
+    const ofTable = [...namesakeWarnings(totals, present), ...teachersRowWarnings(this.#storedRows(), students)]
+    return { changes, warnings: [...this.#run.warnings, ...ofTable, ...history.warningsOfGone(handIns, wholeLabs), ...warnings] }
+  }
+
+  #withAlias<Named extends { readonly student: string }>(named: Named, identities: Identities | null = this.#run): Named {
+    return { ...named, student: identities?.aliases.get(named.student) ?? named.student }
+  }
+
+  #storedRows(): StoredRow[] {
+    const rows = this.#existingRows
+    return rows.map((cells, at) => ({
+      get: (column) => this.#cell(rows[at] ?? [], column),
+      set: (column, text) => void rows.splice(at, 1, this.#withCell(rows[at] ?? [], column, text)),
+      student: this.#studentOf(cells),
+      isTeachers: this.#isTeachers(cells),
+    }))
+  }
+
+  /** The teacher's own rows take no number from a hand-in. */
+  #numberHandIns(): void {
+    const handIns = [...this.#handIns(this.#existingRows.filter((cells) => !this.#isTeachers(cells))).values()].flat()
+    const numbers = new Map(handIns.flatMap(({ number, rows }) => rows.map((cells) => [cells, number] as const)))
+    this.#existingRows = this.#existingRows.map((cells) => this.#withHandInNumber(cells, numbers.get(cells) ?? 1))
   }
 
   /**
@@ -199,22 +265,36 @@ export class MarksTable {
   }
 
   /**
-   * Adds rows and returns the CSV text to append. A partly marked submission is run again in full, so rows for blocks that already have
+   * Adds the rows of one hand-in, and returns the CSV text to append. A partly marked submission is run again in full, so rows for blocks that already have
    * marks are skipped.
    */
-  add(rows: readonly MarkRow[]): string {
+  add(marks: readonly MarkRow[]): string {
+    const rows = marks.map((row) => this.#withAlias(row))
+    const decisions =
+      this.#run === null
+        ? new Map()
+        : this.#run.history.adopt(rows.map((row) => ({ ...row, work: this.#earlier.get(row.work)?.work ?? row.work })))
+    if (decisions === null) return ''
     const alreadyMarked = new Set(this.#existingRows.filter((cells) => !this.#isUnmarked(cells)).map((cells) => this.#workKeyOf(cells)))
     const from = this.#added.length
     const blocks = rows.map(({ block }) => block)
     for (const row of rows) {
       const stored = { ...row, ...this.#earlier.get(row.work) }
-      const plain = markRowCells(stored, this.#columns, this.dialect.excel)
+      const decided = decisions.get(row.block)?.get('points')
+      const marked = markRowCells(stored, this.#columns, this.dialect.excel)
+      const plain = decided === undefined ? marked : marked.with(this.#columns.indexOf('points'), decided)
       const cells = stored.student === row.student ? plain : this.#withCell(plain, STUDENT_COLUMN, row.student)
       if (!alreadyMarked.has(this.#workKeyOf(cells)))
         this.#added.push({ student: row.student, cells: this.#withHandInNumber(cells, this.#handInNumberFor(cells, blocks)) })
     }
     const added = this.#added.slice(from)
     return this.#formatRows(added.map(({ cells }) => cells))
+  }
+
+  hasPoints(work: string, block: string): boolean {
+    const matches = (cells: Cells): boolean =>
+      this.#cell(cells, 'work') === work && this.#cell(cells, 'block') === block && this.#cell(cells, 'points') !== ''
+    return this.#existingRows.some(matches) || this.#added.some(({ cells }) => matches(cells))
   }
 
   /** Formats existing rows, then added ones in the order of `students`. */
@@ -276,7 +356,10 @@ export class MarksTable {
     if (this.#cell(cells, column) === text) return cells
     if (!this.#columns.includes(column)) this.#columns = [...this.#columns, column]
     this.#needsRewrite = true
-    return this.#columns.map((name, at) => (name === column ? textCell(text, this.dialect.excel) : (cells[at] ?? '')))
+    this.#edits++
+    return this.#columns.map((name, at) =>
+      name === column ? textCell(text, this.dialect.excel && column !== 'handin') : (cells[at] ?? ''),
+    )
   }
 
   #withTeachersCells(cells: Cells, replaced: Cells): Cells {
@@ -289,7 +372,7 @@ export class MarksTable {
 
   /** Whether the teacher has added the row, such as a bonus or a total. */
   #isTeachers(cells: Cells): boolean {
-    return this.#cell(cells, 'work') === '' && this.#cell(cells, 'seed') === ''
+    return this.#cell(cells, 'work') === '' && (this.#cell(cells, 'seed') === '' || this.#cell(cells, 'block') === '')
   }
 
   #workKeyOf(cells: Cells): string {

@@ -9,6 +9,7 @@ export interface StoredMark {
   readonly lab: string
   readonly block: string
   readonly points: string
+  readonly isLate?: boolean
   /** Null for a row that the teacher has added. It counts beside any hand-in. */
   readonly handIn: { readonly number: number; readonly work: string } | null
 }
@@ -19,7 +20,7 @@ export interface StudentTotal {
   readonly total: number | null
   /** In the order of `Totals.labs`. */
   readonly points: readonly (number | 'missing' | 'undecided')[]
-  /** What the teacher must do before there is a total. */
+  /** What the teacher must do before there is a total, and which work was late. */
   readonly note: string
 }
 
@@ -33,17 +34,24 @@ const UNNAMED = 'unnamed lab'
 
 /** `assigned` are labs that get a column even if nobody has handed them in. */
 export function totalsOf(marks: readonly StoredMark[], assigned: readonly string[]): Totals {
-  const students = [...groupBy(marks, ({ student }) => student)].map(([student, own]) => ({ student, byLab: pointsByLab(own) }))
+  const students = [...groupBy(marks, ({ student }) => student)].map(([student, own]) => ({
+    student,
+    byLab: pointsByLab(own),
+    late: lateLabsOf(own),
+  }))
   const labs = [...new Set([...assigned, ...students.flatMap(({ byLab }) => [...byLab.keys()])])]
   return {
     labs: labs.map((lab) => lab || UNNAMED),
-    students: students.map(({ student, byLab }): StudentTotal => {
+    students: students.map(({ student, byLab, late }): StudentTotal => {
       const open = [...byLab].flatMap(([lab, points]) => (points === null ? [lab] : []))
       return {
         student,
         total: sumOf([...byLab.values()]),
         points: labs.map((lab) => (byLab.has(lab) ? (byLab.get(lab) ?? 'undecided') : 'missing')),
-        note: open.map((lab) => (lab === '' ? `fill in ${LAB_COLUMN} in the earlier rows` : `decide the points of ${lab}`)).join('; '),
+        note: [
+          ...open.map((lab) => (lab === '' ? `fill in ${LAB_COLUMN} in the earlier rows` : `decide the points of ${lab}`)),
+          ...late.map((lab) => `${lab} was late`),
+        ].join('; '),
       }
     }),
   }
@@ -60,13 +68,21 @@ function pointsByLab(own: readonly StoredMark[]): ReadonlyMap<string, number | n
   return byLab.set('', isOneHandIn && isOtherLab ? latestPointsOf(unnamed) : null)
 }
 
-function latestPointsOf(rows: readonly StoredMark[]): number | null {
+function countedOf(rows: readonly StoredMark[]): StoredMark[] {
   const latest = Math.max(0, ...rows.map(({ handIn }) => handIn?.number ?? 0))
-  return sumOf(rows.filter(({ handIn }) => handIn === null || handIn.number === latest).map(({ points }) => numberOf(points)))
+  return rows.filter(({ handIn }) => handIn === null || handIn.number === latest)
+}
+
+function latestPointsOf(rows: readonly StoredMark[]): number | null {
+  return sumOf(countedOf(rows).map(({ points }) => numberOf(points)))
+}
+
+function lateLabsOf(own: readonly StoredMark[]): string[] {
+  return [...groupBy(own, ({ lab }) => lab)].flatMap(([lab, rows]) => (countedOf(rows).some(({ isLate }) => isLate) ? lab : []))
 }
 
 /** A teacher may have written half a point or a penalty, also with a decimal comma. */
-function numberOf(points: string): number | null {
+export function numberOf(points: string): number | null {
   return /^[+-]?\d*[.,]?\d+$/.test(points) ? Number(points.replace(',', '.')) : null
 }
 

@@ -31,19 +31,37 @@ export const LAB_COLUMN = 'splitbrain_lab'
 export const TITLE_COLUMN = 'splitbrain_title'
 /** Has the student's present name in a row whose `student` is an earlier name. Only a table with such a row has this column. */
 export const STUDENT_COLUMN = 'splitbrain_student'
+/** Has the solution's fingerprint and the points that marking gave, in a form that no spreadsheet converts. */
+export const MARKED_COLUMN = 'splitbrain_marked'
+export const LATE_COLUMN = 'splitbrain_late'
+
+export function markedCell(solutionHash: string, points: number | null): string {
+  return `${solutionHash} ${points ?? 'none'}`
+}
 
 /** The columns that marking fills, as opposed to those of the teacher. */
-export const OWN_COLUMNS = [...MARK_COLUMNS, SIMULATED_COLUMN, ...TRY_COLUMNS, LAB_COLUMN, TITLE_COLUMN, STUDENT_COLUMN] as const
+export const OWN_COLUMNS = [
+  ...MARK_COLUMNS,
+  SIMULATED_COLUMN,
+  ...TRY_COLUMNS,
+  LAB_COLUMN,
+  TITLE_COLUMN,
+  STUDENT_COLUMN,
+  MARKED_COLUMN,
+  LATE_COLUMN,
+] as const
 
 export type OwnColumn = (typeof OWN_COLUMNS)[number]
 
 /** Returns the columns that this row needs besides `MARK_COLUMNS`. */
-export function extraColumnsOf({ simulated, firstTryPoints, lab, title }: MarkRow): readonly string[] {
+export function extraColumnsOf({ simulated, firstTryPoints, lab, title, solutionHash, isLate }: MarkRow): readonly string[] {
   return [
     ...(simulated ? [SIMULATED_COLUMN] : []),
     ...(firstTryPoints === undefined ? [] : TRY_COLUMNS),
     ...(lab === undefined ? [] : [LAB_COLUMN]),
     ...(title === undefined ? [] : [TITLE_COLUMN]),
+    ...(solutionHash === undefined ? [] : [MARKED_COLUMN]),
+    ...(isLate === undefined ? [] : [LATE_COLUMN]),
   ]
 }
 
@@ -74,6 +92,8 @@ export function markRowCells(row: MarkRow, columns: readonly string[], excel: bo
     [LAB_COLUMN]: row.lab,
     [TITLE_COLUMN]: row.title,
     [STUDENT_COLUMN]: null,
+    [MARKED_COLUMN]: row.solutionHash === undefined ? null : markedCell(row.solutionHash, row.points),
+    [LATE_COLUMN]: row.isLate === true ? 'yes' : null,
   }
   return columns.map((name) => {
     const column = OWN_COLUMNS.find((one) => one === name)
@@ -92,6 +112,10 @@ const EXCEL_AUTO_CONVERTED = /^(?:[\d.,]|(?:jan|feb|mar|apr|may|jun|jul|aug|sep|
 const MAX_FORMULA_TEXT_LENGTH = 255
 
 const FORMULA = /^[\s'"]*[=+\-@＝＋－＠]/
+
+export function isConvertedBySpreadsheets(text: string): boolean {
+  return EXCEL_AUTO_CONVERTED.test(text)
+}
 
 /** Prevents formula injection with a leading apostrophe, and Excel's auto-conversion with `="…"`. */
 export function textCell(value: string, excel: boolean): string {

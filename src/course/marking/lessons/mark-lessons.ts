@@ -10,16 +10,20 @@ import type { Marker } from '../mark-class.ts'
 import { type MarkRow, sanitiseLine } from '../mark-row.ts'
 import type { Fingerprinted } from '../marking-types.ts'
 import type { StudentFile } from '../submissions/class-work.ts'
-import { findLinks, hasRun, lessonOfLink } from '../submissions/link-finder.ts'
+import { findLinks, hasInput, lessonOfLink } from '../submissions/link-finder.ts'
 import { fingerprintsOf } from '../submissions/work-fingerprint.ts'
 import { inTemporaryFolder } from '../temporary-folder.ts'
 
 export interface PlayedLesson {
   readonly progress: LessonProgress
+  /** The steps that passed, and those after which the student chose "Go on anyway". */
+  readonly stepsRun: number
   /** The questions without any answer. A jump to a later card leaves those before it open. */
   readonly unanswered: number
   /** False if the link was made by another version, or with another text of the lesson. */
   readonly isExact: boolean
+  /** Whether the page had a finished run beside this one, or was too old to say. */
+  readonly mayHaveFinished: boolean
 }
 
 /** Plays the run of a link in the lesson of `file`. Rejects if the link is damaged, and after an abort. */
@@ -32,7 +36,7 @@ interface Outcome {
   readonly prediction: string
 }
 
-const NO_LINK = 'it has no link to a run of this lesson. A download has only the commands, so ask for the link from "Copy link"'
+const NO_LINK = 'it has no link to a run of this lesson. A download has only the commands, so ask for the link from "Hand in"'
 
 /** `names` are those that the lesson may have in a link. */
 export function lessonMarker(
@@ -42,10 +46,10 @@ export function lessonMarker(
   replay: LessonReplayer,
   signal: AbortSignal,
 ): Marker<StudentFile & Fingerprinted> {
-  const all = files.map((file) => ({ ...file, ...fingerprintsOf(source.text, file) }))
+  const all = files.map((file) => ({ ...file, ...fingerprintsOf(source.text, file, names) }))
   const judge = async ({ content }: StudentFile, baseDir: string): Promise<Outcome> => {
     if (!content.ok) return undecided(content.why)
-    const runs = findLinks(content.text).filter((link) => hasRun(link) && !findLinks(source.text).includes(link))
+    const runs = findLinks(content.text).filter((link) => hasInput(link) && !findLinks(source.text).includes(link))
     const own = runs.filter((link) => names.includes(lessonOfLink(link) ?? ''))
     if (own.length === 0) return undecided(whyNoLink(runs))
     const outcomes: Outcome[] = []
@@ -94,19 +98,21 @@ function undecided(text: string): Outcome {
 }
 
 /** The last card and the review of wrong answers are not needed, since a student may copy the link at either. */
-export function isFinished({ progress: { steps, of }, unanswered }: PlayedLesson): boolean {
-  return steps === of && unanswered === 0
+export function isFinished({ progress: { of }, stepsRun, unanswered }: PlayedLesson): boolean {
+  return stepsRun === of && unanswered === 0
 }
 
 function outcomeOf(played: PlayedLesson): Outcome {
-  const { progress, unanswered, isExact } = played
-  const { steps, of, right, asked } = progress
+  const { progress, stepsRun, unanswered, isExact, mayHaveFinished } = played
+  const { of, right, asked } = progress
   const prediction = asked === 0 ? '' : `${right} of ${asked} right`
   if (isFinished(played)) return { isFinished: true, text: asked === 0 ? 'finished' : `finished, ${prediction}`, prediction }
   const reached = [
-    `${steps} of ${of} steps passed`,
+    `${stepsRun} of ${of} steps passed`,
     ...(unanswered > 0 ? [`${plural(unanswered, 'question')} without an answer`] : []),
   ].join(', ')
+  if (isExact && mayHaveFinished)
+    return undecided(`the student may have finished before copying this link. Ask for the one from "Hand in"; here, ${reached}`)
   if (isExact) return { isFinished: false, text: `not finished: ${reached}`, prediction }
   return undecided(`the link was made by another version, or with another text of this lesson; here, ${reached}`)
 }

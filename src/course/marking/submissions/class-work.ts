@@ -1,10 +1,11 @@
 /** Gives each lab of an assignment at most one file of each student, and accounts for all other files. */
 
-import { basename } from 'node:path'
+import { basename, sep } from 'node:path'
 import { displayPath } from '../../../util/io/user-script-files.ts'
 import { sanitiseLine } from '../mark-row.ts'
 import type { StudentName } from '../marking-types.ts'
 import { type SubmissionFile, stemOf } from './file-discovery.ts'
+import { readPlatformName } from './platform-names.ts'
 import type { Student } from './student-grouping.ts'
 
 /** A file with the name of its student. */
@@ -46,8 +47,17 @@ export function distributeWork(students: readonly Student[], labs: readonly Assi
   return { chosen, files, warnings, incompleteFolders }
 }
 
-function withStudent(file: SubmissionFile, { name }: Student): StudentFile {
-  return { ...file, student: name, earlierName: file.student }
+function withStudent(file: SubmissionFile, { name, isLate }: Student): StudentFile {
+  const hasPlatformId = isLate !== undefined
+  const named = hasPlatformId ? readPlatformName(basename(file.path)) : null
+  return {
+    ...file,
+    student: name,
+    earlierName: file.student,
+    hasPlatformId,
+    archive: file.path.split(sep).find((_, at, names) => readPlatformName(names[at + 1] ?? '') !== null),
+    isLate: named?.platform === 'Canvas' ? named.isLate : undefined,
+  }
 }
 
 /** If none of the files fits any lab, each lab gets one of them, so that the student has rows that say what is wrong with it. */

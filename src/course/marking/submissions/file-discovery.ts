@@ -13,6 +13,7 @@ import { displayPath } from '../../../util/io/user-script-files.ts'
 import { sanitiseLine } from '../mark-row.ts'
 import { undoAutocorrect } from './autocorrect-repair.ts'
 import { findLinks, hasRun } from './link-finder.ts'
+import { readPlatformName } from './platform-names.ts'
 import { PLACEHOLDERS, type SubmittedContent } from './work-fingerprint.ts'
 
 export interface SubmissionFile {
@@ -82,8 +83,10 @@ function filesAt(path: string, kind: SubmissionKind): string[] {
   if (stats === null) throw new UsageError(`there is no ${path}`)
   if (typeof stats === 'string' || !stats.isDirectory()) return [resolve(path)]
   const found = kind.below(resolve(path))
-  // An empty folder counts as a student who submitted nothing, whether it is `path` itself or lies next to other students' folders.
-  return found.length === 0 ? [resolve(path)] : [...found, ...emptyFolders(resolve(path), found)]
+  if (found.length > 0) return [...found, ...emptyFolders(resolve(path), found)]
+  // A folder without work is a student who submitted nothing, unless a platform has named the students in it.
+  const students = listSubfolders(resolve(path)).filter((folder) => readPlatformName(basename(folder)) !== null)
+  return students.length > 0 ? students : [resolve(path)]
 }
 
 /**

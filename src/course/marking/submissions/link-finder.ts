@@ -20,3 +20,8 @@ export function lessonOfLink(fragment: string): string | null {
 export function hasRun(fragment: string): boolean {
   return /&(?:do|try|choose|advance|until)=/.test(fragment)
 }
+
+/** Whether the student did anything in that run, beyond letting time pass. */
+export function hasInput(fragment: string): boolean {
+  return /&(?:do|try|choose|advance)=/.test(fragment)
+}

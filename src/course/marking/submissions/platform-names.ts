@@ -8,7 +8,7 @@ const MOODLE = /^(.+?)_assignsubmission_[a-z]/
 
 /** Canvas writes `NAME_[LATE_]USER_FILE_UPLOAD` with two ids, or ends with `text.html` or `link.html`. Anonymous marking has no name. */
 const CANVAS =
-  /^(?:(?<name>[\p{Ll}\p{Lo}\p{M}\p{N}_]+?)_(?<late>LATE_|late_)?(?<user>\d+)|(?<lateAnonymous>LATE_)?(?<anonymous>anon_[a-zA-Z\d]+))_(?:\d+_.|(?:text|link)\.html$)/u
+  /^(?:(?<name>[\p{Ll}\p{Lm}\p{Lo}\p{M}\p{N}_]+?)_(?<late>LATE_|late_)?(?<user>\d+)|(?<lateAnonymous>LATE_)?(?<anonymous>anon_[a-zA-Z\d]+))_(?:\d+_.|(?:text|link)\.html$)/u
 
 export interface PlatformName {
   /** The name with the platform's id, which tells namesakes apart. */
@@ -25,4 +25,10 @@ export function readPlatformName(entry: string): PlatformName | null {
   if (canvas === undefined) return null
   const { name, user, anonymous, late, lateAnonymous } = canvas
   return { student: anonymous ?? `${name}_${user}`, platform: 'Canvas', isLate: (late ?? lateAnonymous) !== undefined }
+}
+
+/** Splits `PlatformName.student`. */
+export function splitPlatformId(student: string): { readonly name: string; readonly id: string | null } {
+  const [, name = student, id = null] = /^(.*)_(\d+)$/.exec(student) ?? []
+  return { name, id }
 }

@@ -1,6 +1,9 @@
-/** The `work` column of a submitted file. A changed value starts a new hand-in, so it must not depend on the wording of a message. */
+/** The `work` column of a submitted file. A changed value has it marked again, so it must not depend on the wording of a message. */
+
 import { createHash } from 'node:crypto'
+import { todoFences } from '../exercise-block-finder.ts'
 import type { Fingerprinted, StudentName } from '../marking-types.ts'
+import { findLinks, lessonOfLink } from './link-finder.ts'
 
 /** Stands for the content of a file that cannot be marked. Never shown, and never to be reworded: stored tables hold hashes of these. */
 export const PLACEHOLDERS = {
@@ -24,9 +27,22 @@ export function workFingerprint(key: unknown, student: string, content: Submitte
   return `w${createHash('sha256').update(JSON.stringify(parts)).digest('hex').slice(0, 12)}`
 }
 
+/** `linkNames` are the names of the lab in a link. Without them the file is a program, all of which is the solution. */
 export function fingerprintsOf(
   key: unknown,
   { student, earlierName, content }: StudentName & { content: SubmittedContent },
+  linkNames?: readonly string[],
 ): Fingerprinted {
-  return { work: workFingerprint(key, student, content), earlierWork: workFingerprint(key, earlierName, content) }
+  const parts = content.ok && linkNames !== undefined ? partsForLab(content.text, linkNames) : []
+  return {
+    work: workFingerprint(key, student, content),
+    earlierWork: workFingerprint(key, earlierName, content),
+    solutionHash: workFingerprint(null, '', parts.length === 0 ? content : { ok: true, text: parts.join('\n') }),
+  }
+}
+
+function partsForLab(text: string, linkNames: readonly string[]): string[] {
+  const links = findLinks(text).filter((link) => linkNames.includes(lessonOfLink(link) ?? ''))
+  const todos = todoFences(text).flatMap(({ id, fence }) => [id, ...fence.body.map((line) => line.trim())])
+  return [...links, ...todos].filter((part) => part !== '')
 }

@@ -1,0 +1,109 @@
+/**
+ * Relates the work in the folder to the hand-ins in the table. The hand-in with the highest number counts, so the work in the folder gets
+ * that number. A teacher's decision stands until the student's solution or its result changes.
+ */
+import { groupBy } from '../../../util/group-by.ts'
+import type { MarkRow } from '../mark-row.ts'
+import type { HandInIdentity } from '../marking-types.ts'
+import { isDecided, markedPointsOf, type StoredRow, solutionOf } from './stored-row.ts'
+import { numberOf } from './totals.ts'
+import { LAB_COLUMN, LATE_COLUMN, MARKED_COLUMN, markedCell } from './writer.ts'
+
+type HandIn = readonly StoredRow[]
+
+/** What the teacher must be told about a student's total. */
+export interface TotalNote {
+  readonly student: string
+  readonly text: string
+}
+
+export class HandInHistory {
+  readonly notes: TotalNote[] = []
+  readonly #rows: ReadonlyMap<string, readonly StoredRow[]>
+
+  constructor(rows: readonly StoredRow[]) {
+    this.#rows = groupBy(
+      rows.filter(({ isTeachers }) => !isTeachers),
+      (row) => keyOf(row.student, row.get(LAB_COLUMN)),
+    )
+  }
+
+  /** Lets a hand-in count if the table has it. */
+  resume(handIn: HandInIdentity): void {
+    const all = this.#handInsOf(handIn.student, handIn.lab)
+    const known = all.find(([row]) => row?.get('work') === handIn.work || row?.get('work') === handIn.earlierWork)
+    if (known !== undefined) this.#count(known, all, handIn)
+  }
+
+  /**
+   * Takes the marks of a file that is new to the table. Returns null if they are those of a stored hand-in, which then stands for the file.
+   * Otherwise returns the decisions that pass on to the new rows, by block.
+   */
+  adopt(marks: readonly MarkRow[]): ReadonlyMap<string, StoredRow> | null {
+    const [first] = marks
+    const all = first === undefined ? [] : this.#handInsOf(first.student, first.lab ?? '')
+    if (first === undefined || all.some(([row]) => row?.get('work') === first.work)) return new Map()
+    const [latest = []] = all
+    const markOf = (row: StoredRow): MarkRow | undefined => marks.find(({ block }) => block === row.get('block'))
+    const hasSameResult = (row: StoredRow): boolean => {
+      const mark = markOf(row)
+      // A run that gives no points has no result that could overrule the teacher.
+      const isLeftToTeacher = mark?.points === null && isDecided(row)
+      return mark?.of === numberOf(row.get('of')) && (isLeftToTeacher || mark.points === markedPointsOf(row))
+    }
+    const isSameAs = (handIn: HandIn): boolean => handIn.length === marks.length && handIn.every(hasSameResult)
+    const ofSolution = all.filter((handIn) => handIn.some((row) => solutionOf(row) !== undefined && solutionOf(row) === first.solutionHash))
+    // Earlier versions did not record the solution, so only its result can tell.
+    const isGuess = ofSolution.length === 0 && latest.some((row) => solutionOf(row) === undefined && isDecided(row)) && isSameAs(latest)
+    const earlier = isGuess ? latest : (ofSolution[0] ?? [])
+    if (isGuess) this.#note(latest, 'still count: the file or the answer key has changed, but the result has not')
+    if (isSameAs(earlier)) {
+      for (const row of earlier) row.set('work', first.work)
+      this.#count(earlier, all, first)
+      return null
+    }
+    const kept = earlier.filter((row) => isDecided(row) && hasSameResult(row))
+    this.#note(
+      latest.filter((row) => !kept.includes(row)),
+      'no longer count, since the work or its result has changed',
+    )
+    return new Map(kept.map((row) => [row.get('block'), row]))
+  }
+
+  /** Names the hand-ins of these labs that are gone. A teacher may mark one late file alone, so they still count. */
+  warningsOfGone(handIns: readonly HandInIdentity[], labs: readonly string[]): string[] {
+    const present = new Set(handIns.map(({ student, lab }) => keyOf(student, lab)))
+    const gone = [...this.#rows].flatMap(([key, [row]]) => {
+      return row === undefined || present.has(key) || !labs.includes(row.get(LAB_COLUMN)) ? [] : `${row.student} (${row.get(LAB_COLUMN)})`
+    })
+    return gone.length === 0 ? [] : [`this work is no longer among the files, but counts until you delete its rows: ${gone.join(', ')}`]
+  }
+
+  /** Returns the latest first. */
+  #handInsOf(student: string, lab: string): HandIn[] {
+    const byNumber = groupBy(this.#rows.get(keyOf(student, lab)) ?? [], (row) => Number(row.get('handin')))
+    return [...byNumber].sort(([a], [b]) => b - a).map(([, rows]) => rows)
+  }
+
+  #count(handIn: HandIn, [latest = []]: readonly HandIn[], { solutionHash, isLate }: Pick<MarkRow, 'solutionHash' | 'isLate'>): void {
+    const number = Number(latest[0]?.get('handin')) + Number(handIn !== latest)
+    if (handIn !== latest) this.#note(latest, 'no longer count, since the folder has an earlier hand-in again')
+    for (const row of handIn) {
+      row.set('handin', String(number))
+      row.set(LATE_COLUMN, isLate === true ? 'yes' : '')
+      if (solutionHash !== undefined) row.set(MARKED_COLUMN, markedCell(solutionHash, markedPointsOf(row)))
+    }
+  }
+
+  #note(rows: readonly StoredRow[], what: string): void {
+    for (const row of rows.filter(isDecided))
+      this.notes.push({
+        student: row.student,
+        text: `your points for ${row.get(LAB_COLUMN)}, ${row.get('block')} (${row.get('points')}) ${what}`,
+      })
+  }
+}
+
+function keyOf(student: string, lab: string): string {
+  return JSON.stringify([student, lab])
+}

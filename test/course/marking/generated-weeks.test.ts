@@ -1,0 +1,118 @@
+/** Marks generated weeks into one table, with a teacher and a spreadsheet between the runs, and compares the totals with a gradebook. */
+import { csvFormat, csvParse } from 'd3-dsv'
+import fc from 'fast-check'
+import { expect, test } from 'vitest'
+import { MarksTable } from '../../../src/course/marking/csv/marks-table.ts'
+import { formatPlatformTotals } from '../../../src/course/marking/csv/platform-totals.ts'
+import { totalsOf } from '../../../src/course/marking/csv/totals.ts'
+import { fingerprintsOf } from '../../../src/course/marking/submissions/work-fingerprint.ts'
+
+const DAMAGED = { José_11: 'JosÃ©_11', "O'Neil_12": 'O’Neil_12', 佐々木_13: '???_13' }
+const LABS = ['door', 'gate']
+const pointsOf = (answer) => [0, 0, 2, null][answer]
+
+/** `folder` has each student's answers by lab. They stand in one text, as on a platform. */
+function mark(csv, folder, key = '') {
+  const table = new MarksTable('marks.csv', csv, { separator: ',', excel: false })
+  const handIns = Object.entries(folder).flatMap(([student, answers]) => {
+    const links = Object.entries(answers).map(([lab, answer]) => `https://example.edu/#lesson=${lab}&do=${answer}`)
+    const file = { student, earlierName: student, hasPlatformId: /_\d+$/.test(student), content: { ok: true, text: links.join('\n') } }
+    return Object.keys(answers).map((lab) => ({ ...file, lab, ...fingerprintsOf(lab + key, file, [lab]) }))
+  })
+  const stored = table.continueWith(handIns, [])
+  for (const handIn of handIns.filter(({ work }) => !stored.has(work))) {
+    const points = pointsOf(folder[handIn.student][handIn.lab])
+    const rows = [
+      { ...handIn, block: 'attack', points, of: 2, seed: '1', result: points === null ? 'not marked' : 'same', runs: `1: ${points}` },
+    ]
+    table.addColumnsFor(rows)
+    table.add(rows)
+  }
+  const sums = totalsOf(table.marks, [])
+  return {
+    csv: table.text(),
+    sums,
+    totals: Object.fromEntries(sums.students.map(({ student, total }) => [student, total])),
+    ...table.review(LABS),
+  }
+}
+
+const step = fc.record({
+  kind: fc.constantFrom('hand in', 'hand in', 'correct', 'edit the key', 'spreadsheet'),
+  student: fc.constantFrom(...Object.keys(DAMAGED)),
+  lab: fc.constantFrom(...LABS),
+  answer: fc.nat(3),
+})
+
+function play(weeks) {
+  const folder = {}
+  /** The gradebook: the teacher's points, by student, lab and answer. */
+  const decisions = new Map()
+  const totalOf = (student) => {
+    const points = Object.entries(folder[student] ?? {}).map(
+      ([lab, answer]) => decisions.get(`${student} ${lab} ${answer}`) ?? pointsOf(answer),
+    )
+    return points.length === 0 || points.includes(null) ? null : points.reduce((a, b) => a + b)
+  }
+  const standing = () =>
+    Object.keys(folder)
+      .flatMap((student) => LABS.map((lab) => `${student} ${lab} ${folder[student][lab]}`))
+      .filter((id) => decisions.has(id))
+  let [csv, key] = ['', '']
+  for (const week of weeks) {
+    const stepsOf = (wanted) => week.filter(({ kind }) => kind === wanted)
+    let rows = csvParse(csv)
+    for (const { student, lab, answer } of stepsOf('correct')) {
+      const [latest] = rows.filter((row) => row.student === student && row.splitbrain_lab === lab).sort((a, b) => b.handin - a.handin)
+      if (latest === undefined) continue
+      latest.points = answer + 0.5
+      decisions.set(`${student} ${lab} ${folder[student][lab]}`, latest.points)
+    }
+    if (rows.length > 0 && stepsOf('spreadsheet').length > 0) {
+      rows = rows.toReversed().map((row) => ({ ...row, student: DAMAGED[row.student] ?? row.student, runs: '01:00' }))
+      rows.push({ student: 'Total', points: 99, seed: 9, handin: 9 })
+    }
+    const [before, stood] = [Object.keys(DAMAGED).map(totalOf), standing()]
+    for (const { student, lab, answer } of stepsOf('hand in')) folder[student] = { ...folder[student], [lab]: answer }
+    key += '.'.repeat(stepsOf('edit the key').length)
+
+    const result = mark(rows.length === 0 ? '' : csvFormat(rows), folder, key)
+    expect(result.totals).toEqual(Object.fromEntries(Object.keys(folder).map((student) => [student, totalOf(student)])))
+    const changed = Object.keys(DAMAGED).filter((student, at) => rows.length > 0 && totalOf(student) !== before[at])
+    expect(result.changes.map(({ student }) => student).sort()).toEqual(changed)
+    const dropped = stood.filter((id) => !standing().includes(id)).map((id) => id.split(' ')[0])
+    expect(
+      result.warnings
+        .map((text) => text.split(':')[0])
+        .filter((name) => name in DAMAGED)
+        .sort(),
+    ).toEqual(dropped.sort())
+    csv = result.csv
+  }
+}
+
+test('totals, their changes and the dropped decisions are those of a gradebook', () => {
+  fc.assert(fc.property(fc.array(fc.array(step, { minLength: 2, maxLength: 8 }), { minLength: 3, maxLength: 8 }), play), { numRuns: 200 })
+})
+
+test('a known hand-in restores a number, and without one the two names get a warning', () => {
+  const csv = mark('', { '00417': { door: 2 } }).csv.replace('00417', '417')
+  expect(mark(csv, { '00417': { door: 2 } }).totals).toEqual({ '00417': 2 })
+  expect(mark(csv, { '00417': { door: 1 } }).warnings[0]).toContain('417 and 00417')
+})
+
+test('the teacher can join the ids that two assignments gave to one student', () => {
+  const first = mark('', { Ada_11: { door: 2 }, Ada_57: { gate: 0 } })
+  expect(first.warnings).toHaveLength(1)
+  const joined = mark(first.csv.replace('Ada_57', 'Ada_11'), { Ada_11: { door: 2 }, Ada_57: { gate: 0 } })
+  expect([joined.totals, joined.warnings]).toEqual([{ Ada_11: 2 }, []])
+  expect(mark(joined.csv, { Ada_11: { door: 2 }, Ada_57: { gate: 2 } }).totals).toEqual({ Ada_11: 4 })
+})
+
+test.each([
+  ['moodle', { Identifier: 'Participant 11', Grade: '2', 'Last modified (grade)': '-' }],
+  ['canvas', { ID: '11', Section: '', Splitbrain: '2' }],
+])('%s gets the students who have an id and a total', (platform, row) => {
+  const { text, warnings } = formatPlatformTotals(mark('', { Ada_11: { door: 2 }, Bo_12: { door: 3 }, Cy: { door: 2 } }).sums, platform)
+  expect([[...csvParse(text)], warnings.length]).toMatchObject([[row], 2])
+})

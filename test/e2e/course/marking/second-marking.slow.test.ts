@@ -1,0 +1,32 @@
+/** Continues tables of 0.6.0 that have a teacher's points, after the student has added a link for another lab. */
+import { cpSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { freshFolder } from '../../built-cli-runner.ts'
+import { cli } from '../autograder.ts'
+
+function copyOfFixtures() {
+  const root = freshFolder()
+  cpSync(new URL('../../../fixtures/second-marking', import.meta.url), root, { recursive: true })
+  return root
+}
+
+test.each([
+  ['correction', 'moodle', 'Participant 1,Ada Lee,6,-'],
+  ['decided', 'canvas', 'Ada Lee,1,,,,6'],
+])("the teacher's points stand in %s, with totals for %s", async (week, platform, row) => {
+  const { stdout, exitCode } = await cli(
+    copyOfFixtures(),
+    `mark ${week}/class --key keys --csv ${week}/marks.csv --totals - --totals-for ${platform}`,
+  )
+  expect(stdout.split(/\r?\n/)).toContain(row)
+  expect(exitCode).toBe(0)
+})
+
+test('an archive without any work has rows for its students', async () => {
+  const root = copyOfFixtures()
+  writeFileSync(join(root, 'decided/class/Ada Lee_1_assignsubmission_onlinetext/onlinetext.html'), 'Sorry')
+  const { stdout, exitCode } = await cli(root, 'mark decided/class --key keys --csv -')
+  expect(stdout).toMatch(/^Ada Lee_1,attack,,2,/m)
+  expect(exitCode).toBe(3)
+})
