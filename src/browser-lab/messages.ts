@@ -119,6 +119,7 @@ export type FromWorker =
       readonly stepDigests: readonly number[] | undefined
       readonly hasInput: boolean
       readonly isLessonOver: boolean
+      readonly hasAllAnswers: boolean
     }
   | { readonly type: 'link'; readonly fragment: string }
   /** `caveat` says what the lab does not repeat. */

@@ -153,7 +153,7 @@ const SCHEMAS: Readonly<Record<KnownEvent['type'], TypePredicate>> = {
     ),
   }),
   ring: fields({
-    ring: nullable(fields({ nodes: list(text), owners: list(number), writeSideSize: optional(number) })),
+    ring: nullable(fields({ nodes: list(text), owners: list(number), writeSideSize: optional(number), widths: optional(list(number)) })),
     keys: list(fields({ key: text, homes: list(text), fallbacks: list(text), partition: optional(number) })),
   }),
   parts: fields({

@@ -8,6 +8,10 @@ import type { SnapshotRow, StateMachine, StoreCommand, StoreResponse } from './s
 export class KvStore implements StateMachine {
   readonly #values = new SortedMap<string>()
 
+  get size(): number {
+    return this.#values.size
+  }
+
   read(key: string): StoreResponse {
     return response('ok', this.#values.get(key) ?? null)
   }

@@ -57,6 +57,8 @@ export interface RingLayout {
   readonly owners: readonly number[]
   /** How many connected members a side of a network partition needs, to reach the write quorum of every key. */
   readonly writeSideSize?: number
+  /** Each partition's share of the ring. Absent if they are equal. */
+  readonly widths?: readonly number[]
 }
 
 /** The nodes that should hold a key (`homes`, coordinator first), and the fallback nodes that now stand in for some of them. */

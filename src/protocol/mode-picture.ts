@@ -11,6 +11,8 @@ export interface PicturedProcess extends Pick<NodeView, 'id' | 'state' | 'status
 export interface PictureSource extends Pick<ClusterInspector, 'settings' | 'signatures' | 'observer'> {
   /** The nodes, the helpers, and the clients used at the prompt. A client has no status. */
   readonly processes: readonly PicturedProcess[]
+  /** The user's latest request. */
+  readonly request?: { readonly client: string; readonly f: string; readonly key: string; readonly value: unknown } | undefined
 }
 
 export interface ModePicture {

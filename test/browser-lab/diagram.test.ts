@@ -1,9 +1,11 @@
 /** Tests what the page's space-time diagram makes of a run's events. */
+
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { causalPastOf, quorumRepliesOf, timestampsOf } from '../../src/browser-lab/diagram/causality.ts'
+import { causalPastOf, timestampsOf } from '../../src/browser-lab/diagram/causality.ts'
 import { columnsOf } from '../../src/browser-lab/diagram/columns.ts'
 import { drawnRunOf, MAX_STEPS } from '../../src/browser-lab/diagram/drawn-run.ts'
+import { QuorumReplies } from '../../src/browser-lab/diagram/quorum-replies.ts'
 import { diagramStartOf, viewsOf } from '../../src/browser-lab/lesson/direction.ts'
 import { placeSteps } from '../../src/browser-lab/ui/diagram/rows.ts'
 
@@ -70,19 +72,16 @@ describe('the clocks', () => {
 })
 
 describe('the replies of a quorum', () => {
-  const labelsOf = (log, hasClocks = false) => [...quorumRepliesOf(drawnRunOf(log, ALL, hasClocks))].map(({ label }) => label)
-
-  it.each([true, false])('are those before the answer, with clocks: %s', (hasClocks) => expect(labelsOf(WRITE, hasClocks)).toEqual(['m3']))
-
-  it('include that of the only peer that was asked', () => {
-    const withoutN3 = WRITE.filter(({ message }) => message !== 2 && message !== 4)
-    expect(labelsOf(withoutN3)).toEqual(['m3'])
+  it('are those of the members that the node has just recorded, and not all that have arrived', () => {
+    const replies = new QuorumReplies()
+    replies.onReceive('n2', 'n1', 3)
+    replies.onReceive('n3', 'n1', 4)
+    const counted = (ageMs) => replies.countedBy('n1', () => [{ ageMs, members: ['n1', 'n3'] }])
+    expect([counted(50), counted(0), counted(0)]).toEqual([[], [4], []])
   })
 
-  it('are those before an election, and none without a decision', () => {
-    const votes = [[send(1, 'n1', 'n2'), send(2, 'n1', 'n3')], receive(2, 'n3'), send(3, 'n3', 'n1'), receive(3, 'n1')]
-    expect(labelsOf(logOf(...votes))).toEqual([])
-    expect(labelsOf(logOf(...votes, { kind: 'elected', process: 'n1', text: 'leads' }))).toEqual(['m3'])
+  it('are not guessed from the order of the arrows', () => {
+    expect(drawnRunOf(WRITE, ALL, false).messages.filter(({ isCounted }) => isCounted)).toEqual([])
   })
 })
 
@@ -92,7 +91,7 @@ describe('the drawn steps', () => {
     const { messages, lacksRepeats } = drawnRunOf(logOf(...retries), ALL, false)
     expect(messages.map(({ label, isLost }) => [label, isLost])).toEqual([
       ['write', true],
-      ['write (no. 9)', true],
+      ['write (sent 9 times)', true],
     ])
     expect(lacksRepeats).toBe(true)
   })

@@ -1,13 +1,6 @@
-/**
- * Computes logical clocks, causal pasts and quorums from the messages that a diagram draws. The clocks in the run's datagrams also count
- * heartbeats, so a student could not check them against the arrows.
- *
- * Lamport, "Time, clocks, and the ordering of events in a distributed system" (1978); Fidge and Mattern (1988) for vector clocks.
- */
-import { isClient } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import { groupBy } from '../../util/group-by.ts'
-import type { DrawnMessage, DrawnRun, DrawnStep } from './drawn-run.ts'
+import type { DrawnRun, DrawnStep } from './drawn-run.ts'
 
 type Run = Pick<DrawnRun, 'steps' | 'messages'>
 
@@ -48,29 +41,4 @@ export function causalPastOf({ steps, messages }: Run, last: DrawnStep): Readonl
     for (const { send } of received.get(step) ?? []) if (send !== null) past.add(send)
   }
   return past
-}
-
-/**
- * Returns the replies that a node had when it answered a client or was elected: the first from each node that it had asked since its
- * latest broadcast. An answer counts only a broadcast after the client's request. A node that has one peer left sends a single message.
- */
-export function quorumRepliesOf({ steps, messages }: Run): ReadonlySet<DrawnMessage> {
-  const positions = new Map<DrawnStep | null, number>(steps.map((step, at) => [step, at]))
-  const sentAt = ({ send }: DrawnMessage): number => positions.get(send) ?? -1
-  const receivedAt = ({ receive }: DrawnMessage): number => positions.get(receive) ?? Number.POSITIVE_INFINITY
-  const betweenNodes = messages.filter(({ from, to }) => !isClient(from) && !isClient(to))
-  const repliesBefore = (node: EndpointId | null, decidedAt: number, askedAt: number): readonly DrawnMessage[] => {
-    const own = betweenNodes.filter((one) => one.from === node && sentAt(one) >= askedAt && sentAt(one) < decidedAt)
-    const broadcast = [...groupBy(own, sentAt).values()].findLast((together) => together.length > 1)?.[0] ?? own.at(-1)
-    const requests = broadcast === undefined ? [] : own.filter((one) => sentAt(one) >= sentAt(broadcast))
-    const answers = (reply: DrawnMessage): boolean => requests.some((one) => one.to === reply.from && receivedAt(one) <= sentAt(reply))
-    const replies = betweenNodes.filter((one) => one.to === node && receivedAt(one) <= decidedAt && answers(one))
-    return [...groupBy(replies, ({ from }) => from).values()].flatMap((ofNode) => ofNode.slice(0, 1))
-  }
-  const ofAnswers = messages.flatMap((answer) => {
-    const request = messages.findLast((one) => one.from === answer.to && one.to === answer.from && receivedAt(one) <= sentAt(answer))
-    return isClient(answer.to) && request !== undefined ? repliesBefore(answer.from, sentAt(answer), receivedAt(request)) : []
-  })
-  const ofElections = steps.flatMap(({ process, isElected }, at) => (isElected ? repliesBefore(process, at, 0) : []))
-  return new Set([...ofAnswers, ...ofElections])
 }

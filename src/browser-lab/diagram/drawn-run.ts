@@ -28,6 +28,8 @@ export interface DrawnMessage {
   /** Null if it has not arrived. */
   readonly receive: DrawnStep | null
   readonly isLost: boolean
+  /** Set if its receiver has counted it for a quorum. */
+  readonly isCounted?: true
 }
 
 export interface DrawnRun {
@@ -91,7 +93,7 @@ function drawnSendsIn(log: readonly RunEvent[], queued: ReadonlySet<Send>): Read
   const series = groupBy(sends, ({ phase, process, to, label, arrives }) => [phase, process, to, label, arrives].join())
   const drawn = [...series.values()].flatMap((equal) => {
     const last = equal.at(-1) as Send
-    return equal.length <= MAX_REPEATS ? equal : [equal[0] as Send, { ...last, label: `${last.label} (no. ${equal.length})` }]
+    return equal.length <= MAX_REPEATS ? equal : [equal[0] as Send, { ...last, label: `${last.label} (sent ${equal.length} times)` }]
   })
   return new Map(drawn.map((send) => [send.message, send]))
 }
@@ -146,6 +148,7 @@ class StepBuilder {
     const unsent = { from: send.process, to: send.to, label: send.label, send: null, receive: null, isLost: false }
     if (event.kind === 'send') this.#keep(event.message, { ...unsent, send: this.#sendingStep(event) })
     if (event.kind === 'loss' && known !== undefined) known.isLost = true
+    if (event.kind === 'counted' && known !== undefined) known.isCounted = true
     if (event.kind !== 'receive') return
     const arrival = { receive: this.#push({ atMs: event.atMs, kind: 'deliver', process: event.process, text: '' }), isLost: false }
     // A link may deliver a message twice.
@@ -177,4 +180,9 @@ class StepBuilder {
     if (step.process !== null) this.#latest.set(step.process, { step, sentMs: null })
     return step
   }
+}
+
+/** Leaves out the events of these processes, and the messages from and to them. */
+export function withoutProcesses(log: readonly RunEvent[], hidden: readonly EndpointId[]): readonly RunEvent[] {
+  return log.filter((event) => !('process' in event && hidden.includes(event.process)) && !('to' in event && hidden.includes(event.to)))
 }

@@ -5,14 +5,15 @@ import type { FaultEvent, HistoryEvent } from '../../history/event-types.ts'
 import { commandsOf } from '../../lab/language/commands/command-table.ts'
 import type { Run } from '../../lab/run/run.ts'
 import { DepartureReader } from '../../lab/sampling/departure-sampler.ts'
-import { isUserClient, PROBE } from '../../protocol/endpoint-ids.ts'
+import { isNode, isUserClient, PROBE } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import { isIncarnationRefusal } from '../../protocol/message-display.ts'
 import { messagesOfDatagram } from '../../runtime/node/wire/datagram-summary.ts'
 import { readSendTimestamp } from '../../runtime/node/wire/envelope.ts'
-import type { ObservedDatagram, RunObserver } from '../../runtime/process/run-observer.ts'
+import type { ObservedDatagram, ObservedNode, RunObserver } from '../../runtime/process/run-observer.ts'
 import type { RecordedRun } from '../run/recorded-run.ts'
 import { TICK_MS } from '../run/recording.ts'
+import { QuorumReplies } from './quorum-replies.ts'
 import { MAX_RUN_EVENTS, type RunEvent, type RunEventBody } from './run-event.ts'
 
 /** A token bucket of datagrams. Decoding all of a busier cluster would slow the page. */
@@ -36,6 +37,7 @@ export class EventLog implements RunObserver {
   /** The numbers of the recent messages, by the name of their datagram. */
   readonly #numbers = new Map<string, number>()
   #sentCount = 0
+  #replies = new QuorumReplies()
   /** The processes that are down or asleep, and those that have come back before the lab has recorded that. */
   readonly #absent = new Map<EndpointId, 'crash' | 'sleep'>()
   readonly #returned = new Set<EndpointId>()
@@ -75,7 +77,9 @@ export class EventLog implements RunObserver {
     const at = messages.findIndex(({ isRoutine }) => !isRoutine)
     if (at < 0) return
     const body = messagesOfDatagram(bytes, at + 1)[at]
-    const label = (body && this.#cluster.mode.display?.describeContents?.(body)) ?? messages[at]?.label ?? ''
+    const contents = (body && this.#cluster.mode.display?.describeContents?.(body)) ?? messages[at]?.label ?? ''
+    // A node that wakes answers all waiting requests of a client in one datagram.
+    const label = isUserClient(to) && messages.length > 1 ? `${contents}, and ${messages.length - 1} more` : contents
     const message = this.#sentCount++
     this.#numbers.set(nameOf(from, to, bytes), message)
     const [oldest] = this.#numbers.keys()
@@ -94,10 +98,13 @@ export class EventLog implements RunObserver {
     this.#onActivity(to)
     const message = this.#numbers.get(nameOf(from, to, bytes))
     if (message !== undefined) this.#add({ kind: 'receive', process: to, message })
+    if (isNode(from)) this.#replies.onReceive(from, to, message)
   }
 
-  onTurn(process: EndpointId, _: unknown, isElected: boolean): void {
+  onTurn(process: EndpointId, read: () => ObservedNode, isElected: boolean): void {
     this.#onActivity(process)
+    for (const message of this.#replies.countedBy(process, () => read().progress.reachedQuorums ?? []))
+      this.#add({ kind: 'counted', message })
     if (isElected) this.#add({ kind: 'elected', process, text: `becomes ${this.#run.lab.scene.leaderLabels.lead}` })
   }
 
@@ -117,6 +124,7 @@ export class EventLog implements RunObserver {
       this.#cluster = run
       this.#reader = this.#follow(run)
       this.#faultCount = 0
+      this.#replies = new QuorumReplies()
       for (const known of [this.#numbers, this.#absent, this.#returned]) known.clear()
       this.#add({ kind: 'reset' })
     }

@@ -16,6 +16,8 @@ export type RunEventBody =
     }
   | { readonly kind: 'receive'; readonly process: EndpointId; readonly message: number }
   | { readonly kind: 'loss'; readonly message: number }
+  /** A node has counted this message for a quorum. */
+  | { readonly kind: 'counted'; readonly message: number }
   | {
       readonly kind: 'invoke' | 'complete' | 'crash' | 'sleep' | 'restart' | 'elected'
       readonly process: EndpointId

@@ -6,7 +6,8 @@ import { sentence } from './sentence.ts'
 import { useClient, useLab, useNews } from './use-lab.ts'
 
 const LOST_RUN = 'The earlier run cannot be continued. The page or the lesson may have changed since then.'
-const CAUGHT_UP = 'The page or the lesson has changed since your last visit. Your steps were repeated, up to the first one that is new.'
+const CAUGHT_UP =
+  'The page or the lesson has changed since your last visit. You continue at the first step that has changed, which may be the start.'
 
 /** A notice ends with its session. */
 export function Notices(): JSX.Element {

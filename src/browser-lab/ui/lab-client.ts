@@ -6,7 +6,7 @@ import type { LessonView } from '../lesson/lesson-view.ts'
 import type { View } from '../lesson/show-comment.ts'
 import type { ColourScheme, FromWorker, Moment, SessionRequest, ToWorker } from '../messages.ts'
 import type { PageContent } from '../pack/page-content.ts'
-import { cardOf, linkOf, namesPictureAlone, parseLink, withView } from '../run/link.ts'
+import { cardOf, linkOf, namesPictureAlone, parseLink, withFinishedNote, withView } from '../run/link.ts'
 import { newRecording, type Recording, type Setup } from '../run/recording.ts'
 import type { LabState } from './lab-state.ts'
 import { LessonRuns } from './lesson-runs.ts'
@@ -56,6 +56,8 @@ export class LabClient {
   readonly #data: PageData
   readonly #listeners = new Set<(news: LabNews | null) => void>()
   readonly #lessonRuns = new LessonRuns(location.pathname)
+  /** The runs to hand in. Only another finished run replaces one. */
+  readonly #finishedRuns = new LessonRuns(location.pathname, 'finished')
   /** Set during the replay of a saved run: what to do if it fails, and if it gives another run. */
   #resuming: { readonly onFailure: () => void; readonly onDifference?: () => void } | null = null
   /** The progress of this visit, in case the browser stores none. */
@@ -99,9 +101,14 @@ export class LabClient {
     this.#open(newRequest(setup, lines), this.#entryFor(setup))
   }
 
-  /** Continues the user's own unfinished run of the lesson, or else starts it. */
+  /** Continues the user's own run of the lesson, finished or not, or else starts it. */
   openLesson(lesson: string): void {
     this.#resume({ lesson }, this.#entryFor({ lesson }))
+  }
+
+  /** Returns the fragment of the user's own finished run of a lesson. */
+  finishedRunOf(lesson: string): string | null {
+    return this.#finishedRuns.get(lesson)?.fragment ?? null
   }
 
   /** Opens the shown lesson in another of its modes, at the same card. */
@@ -164,7 +171,7 @@ export class LabClient {
 
   /** Opens the first of these that works: the run of the history's entry, the user's stored run of the lesson, and a new run. */
   #resume(setup: Setup, change: Partial<LabState>, ofEntry: SavedRun | null = null, jump?: number): void {
-    const saved = ofEntry ?? this.#storedRunOf(setup, jump !== undefined)
+    const saved = ofEntry ?? this.#storedRunOf(setup, jump !== undefined, change.hasLostRun !== true)
     const giveUp = (): void => {
       if ('lesson' in setup && ofEntry === null) this.#lessonRuns.set(setup.lesson, null)
       this.#resume(setup, { ...change, hasLostRun: true }, null, jump)
@@ -174,9 +181,9 @@ export class LabClient {
   }
 
   /** A lesson has one stored run, which may be of another mode. It will not do for a link that names a mode or a card. */
-  #storedRunOf(setup: Setup, namesCard: boolean): SavedRun | null {
+  #storedRunOf(setup: Setup, namesCard: boolean, mayBeFinished: boolean): SavedRun | null {
     if (!('lesson' in setup)) return null
-    const saved = this.#lessonRuns.get(setup.lesson)
+    const saved = this.#lessonRuns.get(setup.lesson) ?? (mayBeFinished ? this.#finishedRuns.get(setup.lesson) : null)
     const stored = saved && recordingOf(saved)?.setup
     return stored && (namesCard || setup.inMode !== undefined) && linkOf(newRecording(stored)) !== linkOf(newRecording(setup))
       ? null
@@ -264,7 +271,7 @@ export class LabClient {
         this.#reopen(message.request)
         break
       case 'link':
-        this.#tell({ type: 'link', fragment: withView(message.fragment, this.state.isPictureAlone) })
+        this.#tell({ type: 'link', fragment: withView(this.#withNote(message.fragment), this.state.isPictureAlone) })
         break
       case 'stopped':
         this.#forgetLessonRun()
@@ -277,6 +284,11 @@ export class LabClient {
       default:
         this.#tell(message)
     }
+  }
+
+  #withNote(fragment: string): string {
+    const lesson = lessonOf(this.state)
+    return lesson === null || this.finishedRunOf(lesson) === null ? fragment : withFinishedNote(fragment)
   }
 
   #fallbackFor(message: FromWorker): (() => void) | undefined {
@@ -292,11 +304,15 @@ export class LabClient {
   }
 
   /** If a lesson is open in several tabs, the stored run is that of the tab with the latest input. */
-  #save({ fragment, stepDigests, hasInput, isLessonOver }: Extract<FromWorker, { readonly type: 'checkpoint' }>, setup: Setup): void {
+  #save(
+    { fragment, stepDigests, hasInput, isLessonOver, hasAllAnswers }: Extract<FromWorker, { readonly type: 'checkpoint' }>,
+    setup: Setup,
+  ): void {
     const [before, lesson] = [this.state.saved, lessonOf(this.state)]
     if (before === null) return
     const saved = { ...before, fragment, labDigest: labDigestOf(setup, this.content), stepDigests }
     if (lesson !== null && !saved.isShared) {
+      if (hasAllAnswers) this.#finishedRuns.set(lesson, saved)
       if (hasInput && !isLessonOver) this.#lessonRuns.set(lesson, saved)
       else this.#lessonRuns.replace(lesson, before, isLessonOver ? null : saved)
     }

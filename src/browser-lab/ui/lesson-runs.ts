@@ -1,4 +1,4 @@
-/** Keeps the user's own unfinished run of each lesson for a later visit. If the browser refuses storage, they last for this visit. */
+/** Keeps the user's own run of each lesson for a later visit. If the browser refuses storage, they last for this visit. */
 import { LIMITS } from '../run/recording.ts'
 import { isSavedRun, type SavedRun } from './saved-run.ts'
 
@@ -11,12 +11,14 @@ interface LessonRun {
 
 export class LessonRuns {
   readonly #key: string
+  readonly #maxRuns: number
   /** Set while the storage lacks the latest change. */
   #unstored: readonly LessonRun[] | null = null
 
   /** Two pages of one site can have different lessons of the same name, so each path has its own runs. */
-  constructor(path: string) {
-    this.#key = `splitbrain/runs${path}`
+  constructor(path: string, kind: 'runs' | 'finished' = 'runs') {
+    this.#key = `splitbrain/${kind}${path}`
+    this.#maxRuns = kind === 'runs' ? MAX_LESSON_RUNS : Number.POSITIVE_INFINITY
   }
 
   get(lesson: string): SavedRun | null {
@@ -26,7 +28,7 @@ export class LessonRuns {
   /** Null forgets the lesson's run. The oldest runs are dropped, so that all together are no longer than one link may be. */
   set(lesson: string, run: SavedRun | null): void {
     const others = this.#read().filter((each) => each.lesson !== lesson)
-    const runs = (run === null ? others : [{ lesson, run }, ...others]).slice(0, MAX_LESSON_RUNS)
+    const runs = (run === null ? others : [{ lesson, run }, ...others]).slice(0, this.#maxRuns)
     while (runs.reduce((sum, each) => sum + each.run.fragment.length, 0) > LIMITS.linkLength) runs.pop()
     try {
       localStorage.setItem(this.#key, JSON.stringify(runs))

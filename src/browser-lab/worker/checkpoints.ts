@@ -1,4 +1,5 @@
 /** Tells the page up to which moment a reload must replay the run. */
+import { countUnanswered } from '../../course/lessons/player/questions.ts'
 import { summariseVerdicts } from '../../events/history-verdicts.ts'
 import type { FromWorker } from '../messages.ts'
 import { stepDigestsOf } from '../run/catch-up.ts'
@@ -34,7 +35,9 @@ export class Checkpoints {
     this.#last = present
     const fragment = linkOf(this.#run.recording(this.#build, atMs, hash))
     const stepDigests = lesson ? stepDigestsOf(lesson.lesson) : undefined
-    this.#post({ type: 'checkpoint', fragment, stepDigests, hasInput, isLessonOver: lesson?.phase.kind === 'done' })
+    const isLessonOver = lesson?.phase.kind === 'done'
+    const hasAllAnswers = isLessonOver && countUnanswered(lesson) === 0
+    this.#post({ type: 'checkpoint', fragment, stepDigests, hasInput, isLessonOver, hasAllAnswers })
   }
 }
 

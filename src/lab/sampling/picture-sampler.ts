@@ -1,7 +1,11 @@
 /** Samples the picture that a mode draws of its processes. */
+
 import type { SampleEvent } from '../../events/event-types.ts'
 import { checkedPicture } from '../../events/picture-check.ts'
+import type { HistoryEvent } from '../../history/event-types.ts'
+import { isFinalRead } from '../../history/final-reads.ts'
 import type { ClusterInspector } from '../../protocol/cluster-view.ts'
+import { isUserClient } from '../../protocol/endpoint-ids.ts'
 import type { ModePicture, PicturedProcess, PictureSource } from '../../protocol/mode-picture.ts'
 import { ChangeDetector } from './change-detector.ts'
 
@@ -10,9 +14,17 @@ export class PictureSampler {
   source: PictureSource | null = null
   readonly #picture: ModePicture
   readonly #changes = new ChangeDetector()
+  #request: PictureSource['request']
 
   constructor(picture: ModePicture) {
     this.#picture = picture
+  }
+
+  record(event: HistoryEvent): void {
+    const { type, client = '', f, key, value } = event
+    if (type !== 'invoke' || !isUserClient(client) || isFinalRead(event)) return
+    this.#request = { client, f, key: String(key), value }
+    if (this.source !== null) this.source = { ...this.source, request: this.#request }
   }
 
   /** Resolves to null if the picture has not changed. */
@@ -22,7 +34,7 @@ export class PictureSampler {
     const processes = await Promise.all(
       [...cluster.nodes(), ...(cluster.helpers?.() ?? []), ...clients].map((view) => this.#ask(cluster, view)),
     )
-    const source = { processes, settings, observer, ...(signatures && { signatures }) }
+    const source = { processes, settings, observer, request: this.#request, ...(signatures && { signatures }) }
     this.source = source
     return this.#changes.ifChanged({ type: 'picture', picture: checkedPicture(() => this.#picture.draw(source)) })
   }

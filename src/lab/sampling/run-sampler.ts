@@ -89,6 +89,7 @@ export class RunSampler {
       run.events.listen((event) => this.#invariants.onEvent(event)),
       run.events.listen(({ type }) => type === 'check' && this.#sampleVerdictsSoon()),
       run.history.recorder.listen((event) => this.#throughput.record(event)),
+      run.history.recorder.listen((event) => this.picture?.record(event)),
       run.history.recorder.listen((event) => this.#verdicts.record(event) && this.#sampleVerdictsSoon()),
     ]
     this.picture = run.mode.display?.picture && new PictureSampler(run.mode.display.picture)

@@ -1,5 +1,5 @@
 /**
- * Parses and formats the fields of rows and queries, such as `101 Rubi "Tel Aviv" null` or `city=Oslo show=fname`. Commands, storage and
+ * Parses and formats the fields of rows and queries, such as `101 Remi "Tel Aviv" null` or `city=Oslo show=fname`. Commands, storage and
  * histories share this syntax.
  */
 

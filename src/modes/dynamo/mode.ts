@@ -5,6 +5,7 @@ import type { Message } from '../../protocol/machine.ts'
 import type { MachineMode } from '../../protocol/machine-mode.ts'
 import type { DataOptionSpec, Settings } from '../../protocol/mode.ts'
 import { MESSAGE_LABELS } from '../shared/message-labels.ts'
+import { panelSetting } from '../shared/panel-setting.ts'
 import { bugs } from './bugs.ts'
 import { dynamoChaos } from './chaos.ts'
 import { DynamoClient } from './client/client.ts'
@@ -27,6 +28,7 @@ import { DynamoLiveInvariants } from './view/live-invariants.ts'
 import { describeContents } from './view/message-contents.ts'
 import { dynamoCounters } from './view/metrics.ts'
 import { fetchAllKeys } from './view/node-queries.ts'
+import { dynamoPicture } from './view/picture.ts'
 import { joinedNodesOf, placementOf } from './view/ring-from-statuses.ts'
 import { readableDynamoMessage } from './view/shown-state.ts'
 import { dynamoStatusRow, ringPictureOf } from './view/status-row.ts'
@@ -64,7 +66,7 @@ const PROBE_KEYS = 256
 
 export const dynamo: MachineMode = {
   name: 'dynamo',
-  settings,
+  settings: [...settings, panelSetting('trees', 'maps', 'hints')],
   presets,
   bugs,
   situations: Object.values(situations),
@@ -130,6 +132,7 @@ export const dynamo: MachineMode = {
     routineMessages: [gossipWithoutNews, 'map', 'ping', 'pong', 'ping-for-me', 'silence', 'sync-roots', 'sync-differ'],
     readableMessage: readableDynamoMessage,
     describeContents,
+    picture: { draw: dynamoPicture },
     readableContext,
     counters: dynamoCounters,
     statusRow: dynamoStatusRow,

@@ -8,6 +8,7 @@ import { ReplicatedController } from '../shared/controller/replicated-controller
 import { SingleController } from '../shared/controller/single-controller.ts'
 import { FIXED_MEMBERS } from '../shared/fixed-members.ts'
 import { MESSAGE_LABELS } from '../shared/message-labels.ts'
+import { panelSetting } from '../shared/panel-setting.ts'
 import { balancerIds } from './balancer/balancer-ids.ts'
 import { LoadBalancer } from './balancer/load-balancer.ts'
 import { bugs } from './bugs.ts'
@@ -31,7 +32,7 @@ import { asJobServerStatus, jobsStatusRow, subjects, summarize } from './view.ts
 
 export const jobs: MachineMode = {
   name: 'jobs',
-  settings,
+  settings: [...settings, panelSetting('lineage')],
   presets: {},
   bugs,
   situations: [situations, taskSituations, sparkSituations].flatMap((declared) => Object.values(declared)),

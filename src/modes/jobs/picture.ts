@@ -1,4 +1,5 @@
 /** The picture of jobs mode: the servers with their queues and tasks, below the balancers and the coordinators. */
+
 import { taskPanel } from '../../protocol/display-panels.ts'
 import type { JobProgress } from '../../protocol/display-types.ts'
 import { isNode } from '../../protocol/endpoint-ids.ts'
@@ -7,13 +8,15 @@ import type { PictureSource } from '../../protocol/mode-picture.ts'
 import type { Picture, PictureArrow, PictureItem, PictureNode } from '../../protocol/public/types.ts'
 import { MS } from '../../protocol/time.ts'
 import { plural } from '../../util/plural.ts'
+import { chosenPanels } from '../shared/panel-setting.ts'
 import { picturedViews } from '../shared/pictured-views.ts'
 import { truncate } from '../shared/value-truncation.ts'
-import { asCoordinatorStatus } from './mapreduce/coordinator/coordinator-status.ts'
+import { asCoordinatorStatus, isSparkJob } from './mapreduce/coordinator/coordinator-status.ts'
 import { dataFlow } from './mapreduce/data-flow.ts'
 import { taskOverviewOf } from './mapreduce/task-overview.ts'
 import { bestCoordinatorStatus } from './mapreduce/view.ts'
 import { type JobsOptions, parseJobsOptions, valueForServer } from './settings.ts'
+import { lineagePanel } from './spark/lineage-panel.ts'
 import { asBalancerStatus, asJobServerStatus, isFull } from './view.ts'
 
 /** A longer queue is drawn as one box with its length, so that the picture stays small. */
@@ -62,6 +65,7 @@ export function jobsPicture(source: PictureSource): Picture {
     ]),
     panels: flow?.panels ?? tasks,
     focus: flow === null ? undefined : 'panels',
+    ...chosenPanels(source, { lineage: () => (isSparkJob(status) && status.job !== 'ranks' ? [lineagePanel(status)] : []) }),
   }
 }
 

@@ -10,6 +10,7 @@ import { controllerSituations as councilSituations } from '../shared/controller/
 import { FIXED_MEMBERS } from '../shared/fixed-members.ts'
 import { MESSAGE_LABELS } from '../shared/message-labels.ts'
 import { isNotBetweenBackups } from '../shared/needed-links.ts'
+import { panelSetting } from '../shared/panel-setting.ts'
 import { bugs } from './bugs.ts'
 import { primaryChaos } from './chaos.ts'
 import { PRIMARY_ADMIN_OPERATIONS, PrimaryClient } from './client.ts'
@@ -19,6 +20,7 @@ import { glossary } from './glossary.ts'
 import { predictPrimaryHealth } from './health-prediction.ts'
 import { createHeartbeatReplyFilter } from './heartbeat-replies.ts'
 import { PrimaryLiveInvariants } from './live-invariants.ts'
+import { describeContents } from './message-contents.ts'
 import { PrimaryNode } from './node.ts'
 import { primaryPicture } from './picture.ts'
 import { findResponsible } from './responsible-setting.ts'
@@ -39,7 +41,7 @@ import {
 
 export const primary: MachineMode = {
   name: 'primary',
-  settings,
+  settings: [...settings, panelSetting('lease', 'positions')],
   presets,
   bugs,
   operations: ['get', ...operationsOf('keys'), ...PRIMARY_ADMIN_OPERATIONS],
@@ -113,6 +115,7 @@ export const primary: MachineMode = {
     createRoutineFilter: createHeartbeatReplyFilter,
     routineMessages: ['ping', 'map', emptyShipments, councilHeartbeats],
     readableMessage: readablePrimaryMessage,
+    describeContents,
     picture: { draw: primaryPicture },
     statusRow: primaryStatusRow,
     describeEvent: describePrimaryEvent,

@@ -1,11 +1,14 @@
 /** The picture of primary mode: an arrow from each primary to the servers that it ships its log to, and one for its lease. */
+
 import { abbreviateIds } from '../../protocol/endpoint-ids.ts'
 import type { NodeView } from '../../protocol/mode.ts'
 import type { PictureSource } from '../../protocol/mode-picture.ts'
 import type { Picture, PictureArrow } from '../../protocol/public/types.ts'
 import { plural } from '../../util/plural.ts'
 import { formatEntryCount } from '../shared/node-status-readers.ts'
+import { chosenPanels } from '../shared/panel-setting.ts'
 import { picturedViews } from '../shared/pictured-views.ts'
+import { leasePanels, positionPanels } from './panels.ts'
 import { activeMonitor, nodesWithFreshStatus, type PrimaryNodeView } from './view.ts'
 
 export function primaryPicture(source: PictureSource): Picture {
@@ -14,6 +17,7 @@ export function primaryPicture(source: PictureSource): Picture {
   const primaries = servers.filter(({ status }) => status.role === 'primary')
   const backups = servers.filter(({ status }) => status.role === 'backup')
   return {
+    ...chosenPanels(source, { lease: leasePanels, positions: positionPanels }),
     caption: captionOf(primaries, servers),
     arrows: [...primaries.flatMap(shipments), ...leaseArrows(primaries, views)],
     nodes: Object.fromEntries(backups.map(({ id }) => [id, { commands: { 'Promote to primary': `promote ${id}` } }])),

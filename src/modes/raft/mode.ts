@@ -4,7 +4,9 @@ import { fenceOptions, lockQueueCommands } from '../../models/lock-queue-syntax.
 import { operationsOf } from '../../models/operations.ts'
 import type { MachineMode } from '../../protocol/machine-mode.ts'
 import type { ModeHealth } from '../../protocol/mode.ts'
+import { describeClientMessage } from '../shared/client/message-contents.ts'
 import { MESSAGE_LABELS } from '../shared/message-labels.ts'
+import { panelSetting } from '../shared/panel-setting.ts'
 import { bugs } from './bugs.ts'
 import { raftChaos } from './chaos.ts'
 import { RaftClient } from './client.ts'
@@ -44,7 +46,7 @@ export const raftTimings: Pick<ModeHealth, 'settleTimeMs' | 'failureTimeoutMs' |
 
 export const raft: MachineMode = {
   name: 'raft',
-  settings,
+  settings: [...settings, panelSetting('replies')],
   presets,
   situations: Object.values(situations),
   bugs,
@@ -85,6 +87,7 @@ export const raft: MachineMode = {
     messageLabels: MESSAGE_LABELS,
     routineMessages: ['heartbeat', 'heartbeat-reply'],
     readableMessage: readableRaftMessage,
+    describeContents: describeClientMessage,
     picture: { draw: raftPicture },
     statusRow: raftStatusRow,
     counters: raftCounters,

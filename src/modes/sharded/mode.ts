@@ -20,6 +20,7 @@ import { ShardController } from './controller/shard-controller.ts'
 import { glossary } from './glossary.ts'
 import { predictShardedHealth } from './health-prediction.ts'
 import { ShardedLiveInvariants } from './live-invariants.ts'
+import { describeContents } from './message-contents.ts'
 import { MAP_CHANGE_OPERATIONS } from './messages.ts'
 import { shardedPicture } from './picture.ts'
 import { deadEnd } from './quorum-loss.ts'
@@ -126,6 +127,7 @@ export const sharded: MachineMode = {
     messageLabels: MESSAGE_LABELS,
     routineMessages: ['heartbeat', 'heartbeat-reply', 'txn-heartbeat', councilHeartbeats],
     readableMessage: (message) => readableRaftMessage(unwrapCouncil(message)),
+    describeContents,
     picture: { draw: shardedPicture },
     statusRow: shardedStatusRow,
     shardLayout: shardOverviewOf,

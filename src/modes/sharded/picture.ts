@@ -1,18 +1,22 @@
 /** The picture of sharded mode: the groups with their shards, the shard that moves, and the transactions. */
+
 import { shardPanel } from '../../protocol/display-panels.ts'
-import { isNode } from '../../protocol/endpoint-ids.ts'
+import { isNode, PROBE_KEY } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { NodeView } from '../../protocol/mode.ts'
 import type { PictureSource } from '../../protocol/mode-picture.ts'
 import type { Picture, PictureArrow, PictureNode, PicturePanel } from '../../protocol/public/types.ts'
 import { plural } from '../../util/plural.ts'
+import { ellipsize } from '../../util/text-width.ts'
 import { raftStatusOf } from '../raft/view/cluster-view.ts'
 import { UNKNOWN } from '../shared/node-status-readers.ts'
 import { picturedViews } from '../shared/pictured-views.ts'
 import { keySpacePanel } from './key-space-panel.ts'
+import { listedRowsOf } from './listed-rows.ts'
 import { parseShardOptions } from './settings.ts'
-import { isDirectoryPlacement } from './shard-map/placement.ts'
+import { isDirectoryPlacement, shardNumberInKey } from './shard-map/placement.ts'
 import { EMPTY_SHARD_MAP, groupOf, groupsOf, type ShardMap } from './shard-map/shard-map.ts'
+import { tablePicture } from './tables/table-panels.ts'
 import { SINGLE_COORDINATOR } from './transactions/settings.ts'
 import { activityOf } from './transactions/view/activity.ts'
 import { countsByGroup } from './transactions/view/group-counts.ts'
@@ -21,6 +25,8 @@ import { newestControllerStatus, shardOverviewOf } from './view.ts'
 
 /** The links within a larger group are not drawn, since their number grows with the square of its size. */
 const MAX_LINKED_REPLICAS = 7
+const MAX_HELD_VALUES = 2
+const MAX_HELD_LENGTH = 16
 
 export function shardedPicture(source: PictureSource): Picture {
   const { settings } = source
@@ -49,6 +55,7 @@ export function shardedPicture(source: PictureSource): Picture {
   const [shard, to] = moves[0] ?? []
   const from = map.parts.find(({ id }) => id === shard)?.group
   const move: PictureArrow | null = from && to ? { from, to, label: shard, style: 'strong' } : null
+  const serverOfShard = (wanted: string): NodeView | undefined => viewOf(map.parts.find(({ id }) => id === wanted)?.group ?? '')
   const leaderless = counts.find(({ hasLeader }) => !hasLeader)?.group
   return {
     caption: move === null ? (transactions?.caption ?? mapCaption(map, leaderless)) : `Shard ${shard} is moving to ${to}.`,
@@ -57,14 +64,24 @@ export function shardedPicture(source: PictureSource): Picture {
     arrows: (move === null ? (transactions?.arrows ?? []) : [move])
       .filter((arrow) => arrow.from !== arrow.to)
       .map((arrow) => ({ ...arrow, from: processOf(arrow.from), to: processOf(arrow.to) })),
-    nodes: Object.fromEntries(ids.map((id) => [id, serverNode(groupOf(id, replicas), map)])),
+    nodes: Object.fromEntries(
+      ids.map((id) => [id, { ...serverNode(groupOf(id, replicas), map), ...(transactions && heldValues(viewsById.get(id))) }]),
+    ),
     panels: transactions === null ? [...keySpace, shards] : [...(transactions.panels ?? []), ...(move === null ? [] : [shards])],
+    ...(!sites.some(({ holders }) => holders.length > 0) && move === null && tablePicture(source, options.placement, serverOfShard)),
   }
 }
 
 /** The number of committed log entries shows which group gets the writes. */
 function withLogLengths(panel: PicturePanel, entriesOf: (group: string) => number | undefined): PicturePanel {
   return { ...panel, rows: panel.rows?.map((row) => ({ ...row, note: `${row.note}, log length ${entriesOf(row.label) ?? UNKNOWN}` })) }
+}
+
+/** A transaction spans keys, so a server with few keys shows them all, and not only the one that was used last. */
+function heldValues(server: NodeView | undefined): PictureNode {
+  const rows = listedRowsOf(server?.status)?.filter(([key]) => !key.includes(PROBE_KEY) && shardNumberInKey(key) === null) ?? []
+  if (rows.length === 0 || rows.length > MAX_HELD_VALUES) return {}
+  return { holds: rows.map(([key, value]) => ellipsize(`${key} = ${value}`, MAX_HELD_LENGTH)) }
 }
 
 function pairsOf(members: readonly EndpointId[]): readonly (readonly [EndpointId, EndpointId])[] {

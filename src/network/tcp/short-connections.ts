@@ -85,7 +85,9 @@ export class ShortConnections {
       if (!members.has(called) || previous.connections.has(connectionKey(local, remote))) return []
       if (caller.host === this.#labSource || this.#relaySources.has(formatAddress(caller))) return []
       // TIME_WAIT begins when the second end closes. If that is the member, the caller may have ended long before.
-      return this.#didToolRun(memberClosedFirst ? earliestMs : Math.min(earliestMs, previous.startMs), latestMs) ? [] : [`${members.get(called)} at ${called}`]
+      return this.#didToolRun(memberClosedFirst ? earliestMs : Math.min(earliestMs, previous.startMs), latestMs)
+        ? []
+        : [`${members.get(called)} at ${called}`]
     })
   }
 

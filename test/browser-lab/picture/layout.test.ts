@@ -9,7 +9,7 @@ import { followFlights } from '../../../src/browser-lab/ui/picture/motion/flight
 import { marksOf } from '../../../src/browser-lab/ui/picture/motion/message-marks.ts'
 import { isStaleLeader } from '../../../src/browser-lab/ui/picture/node-look.ts'
 import { cellOf, windowOf } from '../../../src/browser-lab/ui/picture/panel/log-window.ts'
-import { stretchOf, walkOf } from '../../../src/browser-lab/ui/picture/panel/ring-walk.ts'
+import { bordersOf, stretchOf, walkOf } from '../../../src/browser-lab/ui/picture/panel/ring-walk.ts'
 import type { LogStrip } from '../../../src/protocol/display-types.ts'
 import { nodeIds } from '../../../src/protocol/endpoint-ids.ts'
 import { MS, message, node, scene } from './scenes.ts'
@@ -115,4 +115,9 @@ describe('data', () => {
     expect(walkOf(ring, placement)).toEqual([])
     expect(stretchOf(ring, { ...placement, partition: 2 }).map(({ role }) => role)).toEqual(['replica', 'skipped', 'replica', 'fallback'])
   })
+})
+
+it('gives each range of the ring its own width', () => {
+  expect(bordersOf({ owners: [0, 1], widths: [0.25, 0.75] })).toEqual([0, 0.25, 1])
+  expect(bordersOf({ owners: [0, 1] })).toEqual([0, 0.5, 1])
 })

@@ -214,7 +214,7 @@ test('a delayed command from before the recovery changes nothing', () => {
 test('a table keeps its rows', () => {
   const scene = new ShardScene(9, { settings: { 'cut-users': 'account' } })
   const insert = (row: string) => scene.sendAndWait('c1', 'insert', 'users', row)
-  const first = insert('103 Lebron James "Los Angeles" USA Premium 1984-12-30')
+  const first = insert('103 Lorcan Jessk "Los Angeles" USA Premium 1984-11-21')
   expect(first.outcome, first.why).toBe('ok')
   const before = scene.sendAndWait('c2', 'table', 'users')
   for (const { id, group } of scene.map.parts.slice(0, 3)) scene.sendAndWait('c3', 'move', id, group === 'g1' ? 'g2' : 'g1')

@@ -1,4 +1,5 @@
 /** The run as a space-time diagram, which grows with the shown moment. A click on a step moves to its moment. */
+import { withoutProcesses } from '../../diagram/drawn-run.ts'
 import './diagram.css'
 import { type ComponentChild, h, type JSX } from 'preact'
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks'
@@ -32,9 +33,18 @@ export function DiagramView({ views }: { readonly views: readonly View[] }): JSX
   const { log, cluster, ...times } = useLab(sourcesOf)
   const { fromMs, untilMs, seenMs, shownMs } = times
   const hasClocks = views.includes('lamport') || views.includes('vectors')
-  const run = useMemo(() => drawnRunOf(log, { fromMs, untilMs: seenMs }, hasClocks), [log, fromMs, seenMs, hasClocks])
+  const [hidden, setHidden] = useState<readonly EndpointId[]>([])
+  const run = useMemo(
+    () => drawnRunOf(withoutProcesses(log, hidden), { fromMs, untilMs: seenMs }, hasClocks),
+    [log, hidden, fromMs, seenMs, hasClocks],
+  )
   // A lesson's step is computed ahead, so the columns need not change while it is played.
-  const processes = useMemo(() => columnsOf(eventsIn(log, { fromMs, untilMs }), cluster.split(' ')), [log, fromMs, untilMs, cluster])
+  const all = useMemo(() => columnsOf(eventsIn(log, { fromMs, untilMs }), cluster.split(' ')), [log, fromMs, untilMs, cluster])
+  const processes = all.filter((id) => !hidden.includes(id))
+  const toggle = ({ currentTarget: menu }: { readonly currentTarget: HTMLSelectElement }): void => {
+    setHidden(hidden.includes(menu.value) ? hidden.filter((id) => id !== menu.value) : [...hidden, menu.value])
+    menu.value = ''
+  }
   return (
     <div class="space-time">
       <style>{DIAGRAM_STYLES}</style>
@@ -42,10 +52,18 @@ export function DiagramView({ views }: { readonly views: readonly View[] }): JSX
         {arrowheads(create)}
       </svg>
       <div class="sheet" ref={box}>
-        {size !== null && <Sheet {...{ run, processes, views, shownMs, size }} />}
+        {size !== null && processes.length > 0 && <Sheet {...{ run, processes, views, shownMs, size }} />}
       </div>
       <div class="diagram-footer">
         <p class="diagram-notes">{notesOf(run, views, processes).join(' ')}</p>
+        <select aria-label="Hide or show a process" onChange={toggle}>
+          <option value="">{processes.length === all.length ? 'Hide…' : `${all.length - processes.length} hidden`}</option>
+          {all.map((id) => (
+            <option key={id} value={id} disabled={processes.length === 1 && processes[0] === id}>
+              {hidden.includes(id) ? 'Show' : 'Hide'} {id}
+            </option>
+          ))}
+        </select>
         <Annotations views={views} />
       </div>
     </div>
@@ -119,7 +137,7 @@ function notesOf(run: DrawnRun, views: readonly View[], processes: readonly Endp
     views.includes('lamport') && 'Lamport clocks of the drawn messages.',
     views.includes('vectors') && `Vector clocks [${processes}] of the drawn messages.`,
     views.includes('chain') && 'Purple: what happened before the ringed event.',
-    views.includes('replies') && 'Purple: the replies that a node had when it decided.',
+    views.includes('replies') && 'Purple: the replies that a node counted for its quorum.',
     run.messages.some(({ receive, isLost }) => receive === null && !isLost) && 'Dotted: has not arrived.',
     run.lacksRepeats && 'Of many equal messages, the first and last are drawn.',
     run.lacksEarlierSteps && 'Earlier events are not drawn.',

@@ -1,7 +1,7 @@
 /** Describes the drawn steps of a run as a space-time diagram, with the annotations that the user or the lesson has asked for. */
 import { classesOf, type Diagram, type DiagramArrow, type DiagramEvent } from '../../../report/diagram/space-time-diagram.ts'
-import { causalPastOf, quorumRepliesOf, timestampsOf } from '../../diagram/causality.ts'
-import type { DrawnMessage, DrawnRun, DrawnStep } from '../../diagram/drawn-run.ts'
+import { causalPastOf, timestampsOf } from '../../diagram/causality.ts'
+import type { DrawnRun, DrawnStep } from '../../diagram/drawn-run.ts'
 import type { View } from '../../lesson/show-comment.ts'
 import { type PlacedStep, placeSteps } from './rows.ts'
 
@@ -27,7 +27,7 @@ export function describeDiagram({ run, views, shownMs, chosen, ...room }: Diagra
   }
   const placed = placeSteps(run, room, clockOf)
   const past = views.includes('chain') && chosen !== undefined ? causalPastOf(run, chosen) : null
-  const quorum = views.includes('replies') ? quorumRepliesOf(run) : new Set<DrawnMessage>()
+  const quorum = new Set(views.includes('replies') ? run.messages.filter(({ isCounted }) => isCounted) : [])
   const ofQuorum = new Set([...quorum].map(({ receive }) => receive))
   const looksOf = (step: DrawnStep): Record<string, boolean> => ({
     marked: past?.has(step) ?? ofQuorum.has(step),

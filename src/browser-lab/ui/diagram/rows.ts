@@ -6,6 +6,8 @@ import { fittingText, textWidth } from '../picture/text-width.ts'
 
 /** After a longer pause a step begins a new row, so that it is not drawn beside much earlier ones. */
 const PAUSE_MS = 20
+/** Slopes that differ by less than this share count as equal. */
+const SLOPE_TOLERANCE = 0.01
 /** The padding of a label's parts, in em. */
 const PADDING = { text: 0.6, clock: 1.2 }
 
@@ -39,7 +41,12 @@ export function placeSteps(run: DrawnRun, room: Room, clockOf: (step: DrawnStep)
     // The order in time of operations and faults is what a reader compares, even if no message joins them.
     if (step.text !== '' || step.atMs - (run.steps[at - 1]?.atMs ?? 0) > PAUSE_MS) floor = rows.length
     let row = Math.max(floor, ...[latest.get(step.process), message?.send].map((cause) => (placed.get(cause)?.row ?? -1) + 1))
-    while (rows[row]?.some(({ left, right }) => left < span.right && span.left < right)) row++
+    // Two arrows of a broadcast with the same slope would read as a chain through the nearer receiver.
+    const slopeTo = (to: string | null, end = Number.NaN): number =>
+      ((columnOf(room, to) ?? 0) - (columnOf(room, peer) ?? 0)) / (end - (placed.get(message?.send)?.row ?? Number.NaN))
+    const slopes = (message?.send ? (sent.get(message.send) ?? []) : []).map(({ to, receive }) => slopeTo(to, placed.get(receive)?.row))
+    const isTaken = (): boolean => rows[row]?.some(({ left, right }) => left < span.right && span.left < right) === true
+    while (isTaken() || slopes.some((slope) => Math.abs(slopeTo(step.process, row) / slope - 1) < SLOPE_TOLERANCE)) row++
     rows[row] = [...(rows[row] ?? []), span]
     placed.set(step, { row, label })
     latest.set(step.process, step)

@@ -1,4 +1,5 @@
 /** Lists the page's lessons with the user's progress: the one to continue, the paths and the weeks, or the results of a search. */
+
 import type { JSX } from 'preact'
 import { useMemo, useState } from 'preact/hooks'
 import { pathsOf } from '../../../course/lessons/paths.ts'
@@ -8,6 +9,7 @@ import { Dialog } from '../Dialog.tsx'
 import { IconButton } from '../IconButton.tsx'
 import { lessonOf } from '../shown-lab.ts'
 import { useClient, useLab } from '../use-lab.ts'
+import { HandIn } from './HandIn.tsx'
 import { indexLessons, MAX_QUERY_LENGTH, searchLessons } from './lesson-search.ts'
 
 const STATUS_TEXTS: Readonly<Record<MenuLesson['status'], string>> = { new: '', begun: '◐ begun', run: '● played', learnt: '✓ learnt' }
@@ -131,20 +133,22 @@ function LessonList({ lessons, listedAbove = [], showsWeek = false, open }: Less
   return (
     <div class="menu-list">
       {lessons.map((lesson) => (
-        <button
-          type="submit"
-          key={lesson.name}
-          data-name={listedAbove.includes(lesson) ? undefined : lesson.name}
-          data-status={lesson.status}
-          aria-current={lesson.name === current}
-          onClick={() => open(lesson.name)}
-        >
-          <span>
-            {lesson.title} {showsWeek && <small class="muted lesson-week">{lesson.week}</small>}
-            {lesson.score !== undefined && <small class="muted lesson-week">Challenge: {lesson.score}</small>}
-          </span>{' '}
-          <small class="lesson-status">{STATUS_TEXTS[lesson.status]}</small> <small class="muted">{lesson.minutes} min</small>
-        </button>
+        <div key={lesson.name} class="lesson-row">
+          <button
+            type="submit"
+            data-name={listedAbove.includes(lesson) ? undefined : lesson.name}
+            data-status={lesson.status}
+            aria-current={lesson.name === current}
+            onClick={() => open(lesson.name)}
+          >
+            <span>
+              {lesson.title} {showsWeek && <small class="muted lesson-week">{lesson.week}</small>}
+              {lesson.score !== undefined && <small class="muted lesson-week">Challenge: {lesson.score}</small>}
+            </span>{' '}
+            <small class="lesson-status">{STATUS_TEXTS[lesson.status]}</small> <small class="muted">{lesson.minutes} min</small>
+          </button>
+          <HandIn lesson={lesson.name} />
+        </div>
       ))}
     </div>
   )

@@ -8,9 +8,11 @@ import { type ExportControls, requestExport } from './exports.ts'
 
 const CONFIRMATION_MS = 8_000
 const REPEATS = 'It repeats this run up to this moment.'
+const HANDS_IN = 'It shows that you have finished the lesson. Send it to your teacher.'
 const ON_DISK = 'This page is a file on your disk. The receiver needs the same file, and puts the part from # after its address.'
 
-export function useLinkCopy(): ExportControls {
+/** With `finished`, it is "Hand in", and copies the link of that fragment. */
+export function useLinkCopy(finished?: string): ExportControls {
   const client = useClient()
   const isEnabled = useLab(hasRun)
   const [link, setLink] = useState<{ readonly url: string; readonly isCopied: boolean } | null>(null)
@@ -19,20 +21,29 @@ export function useLinkCopy(): ExportControls {
     return () => clearTimeout(timer)
   }, [link])
   const copy = async (): Promise<void> => {
-    const coming = requestExport(client, 'link').then((news) => news && `${location.href.split('#')[0]}#${news.fragment}`)
+    const exported = finished === undefined ? requestExport(client, 'link') : Promise.resolve({ fragment: finished })
+    const coming = exported.then((news) => news && `${location.href.split('#')[0]}#${news.fragment}`)
     const [url, isCopied] = await Promise.all([coming, writeClipboard(coming)])
     setLink(url === null ? null : { url, isCopied })
   }
+  const about = finished === undefined ? REPEATS : HANDS_IN
   const onDisk = location.protocol === 'file:' && <p>{ON_DISK}</p>
   return {
-    button: <IconButton icon="link" label="Copy link" class="quiet" disabled={!isEnabled} onClick={copy} />,
+    button:
+      finished !== undefined ? (
+        <button type="button" class="hand-in" onClick={copy}>
+          Hand in
+        </button>
+      ) : (
+        <IconButton icon="link" label="Copy link" class="quiet" disabled={!isEnabled} onClick={copy} />
+      ),
     result: (
       <>
         <div class="link-copied" role="status">
           {link?.isCopied === true && (
             <div>
               <p>
-                <b>✓ The link is copied.</b> {REPEATS}
+                <b>✓ The link is copied.</b> {about}
               </p>
               {onDisk}
             </div>
@@ -40,7 +51,7 @@ export function useLinkCopy(): ExportControls {
         </div>
         {link?.isCopied === false && (
           <Dialog title="Copy this link" onClose={() => setLink(null)}>
-            <p>The browser did not let the page copy the link. Please copy it yourself. {REPEATS}</p>
+            <p>The browser did not let the page copy the link. Please copy it yourself. {about}</p>
             <textarea aria-label="Link" readOnly autofocus rows={4} value={link.url} onFocus={(event) => event.currentTarget.select()} />
             {onDisk}
           </Dialog>

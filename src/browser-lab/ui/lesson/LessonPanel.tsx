@@ -2,6 +2,7 @@
 
 import { pathsOf } from '../../../course/lessons/paths.ts'
 import { isUnfinished } from '../../menu-lesson.ts'
+import { HandIn } from '../header/HandIn.tsx'
 import { lessonOf } from '../shown-lab.ts'
 import { verdictOf } from '../status/verdict.ts'
 import { CardMenu, ModeSwitch } from './CardChoice.tsx'
@@ -26,6 +27,7 @@ export function LessonPanel(): JSX.Element {
 function Card({ view }: { readonly view: LessonView }): JSX.Element {
   const client = useClient()
   const { phase, isShared } = useLab(({ phase, isShared }) => ({ phase, isShared }))
+  const lesson = useLab(lessonOf)
   const { index, count, heading, buttons, question, remarks, challenge } = view
   const panel = useRef<HTMLElement>(null)
   const isAsking = question?.isOpen === true
@@ -92,6 +94,7 @@ function Card({ view }: { readonly view: LessonView }): JSX.Element {
           .map((button) => (
             <Button key={button.id} button={button} look="" act={act} />
           ))}
+        {challenge === undefined && index === count - 1 && lesson !== null && !isShared && <HandIn lesson={lesson} />}
         {isAsking && <span class="muted">Choose an answer.{buttons.length === 0 && ' A guess is enough.'}</span>}
         {main !== undefined && <Button button={main} look={main.id === 'skip' ? 'main-action' : 'main-action primary'} act={act} />}
       </div>

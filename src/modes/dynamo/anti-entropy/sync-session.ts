@@ -3,12 +3,14 @@
  * peer by Merkle tree, and exchanges the differing copies in bounded messages that are acknowledged once durable. The responder is in
  * sync-server.ts.
  */
+
 import { assert } from '../../../protocol/assert.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { reached } from '../../../protocol/situations.ts'
 import { readCount, readList, readPair, readText } from '../../../util/schema.ts'
 import { withFields } from '../../../util/with-fields.ts'
 import { readEndpoint } from '../../shared/message-field-schemas.ts'
+import { type DescentStep, descentStep, type HashPair } from '../core/merkle-descent.ts'
 import type { MessageBody, NodeContext } from '../core/node-context.ts'
 import type { PartitionNames } from '../ring/partition-name-lookup.ts'
 import { type CopyItem, MAX_BATCH_ITEMS, parseCopyItems, parseRefusedIndexes, takeBatch } from '../rpc/key-value-batches.ts'
@@ -85,6 +87,9 @@ class SyncSession {
   #peerMaxR = 0
   #peerUnmerged: readonly EndpointId[] = []
   #moved = 0
+  /** The steps towards the first leaf that differs, by the path of their parent. */
+  readonly #descent = new Map<string, DescentStep | null>()
+  #rootStep: DescentStep | null = null
   #skipped = 0
   #ended = false
 
@@ -112,6 +117,7 @@ class SyncSession {
       this.#root = this.#ctx.copies.tree(partition).root
       this.#peerMaxR = counts
       this.#peerUnmerged = misses
+      this.#rootStep = descentStep([[this.#root, root]])
       this.#descend(new MerkleComparison(this.#root, root))
     }
     this.#call('sync-open', { push: this.#goal.push }, opened, tries)
@@ -129,6 +135,7 @@ class SyncSession {
       const tree = this.#ctx.copies.tree(partition)
       const mine: readonly ChildHashes[] = next.ask.map((path) => tree.children(path))
       if (theirs === undefined || !comparison.addAnswers(mine, theirs)) return this.#fail('malformed')
+      this.#descent.set(next.ask[0] ?? '', descentStep((mine[0] ?? []).map((hash, at) => [hash, theirs[0]?.[at] ?? null])))
       this.#descend(comparison)
     })
   }
@@ -145,12 +152,23 @@ class SyncSession {
       if (theirs === undefined || theirs.length === 0) return this.#fail('malformed')
       const tree = this.#ctx.copies.tree(partition)
       const differ = theirs.flatMap((digests, i) => diffDigests(new Map(tree.keys(asked[i] ?? '')), new Map(digests)))
+      if (found.length === 0) this.#keepDescent(asked[0] ?? '', new Map(tree.keys(asked[0] ?? '')), new Map(theirs[0]))
       this.#ctx.count(
         'merkle-keys',
         theirs.reduce((sum, digests) => sum + digests.length, 0),
       )
       this.#diffLeaves(leaves.slice(theirs.length), [...found, ...differ])
     })
+  }
+
+  #keepDescent(leaf: string, mine: ReadonlyMap<string, string>, theirs: ReadonlyMap<string, string>): void {
+    const keys = [...new Set([...mine.keys(), ...theirs.keys()])]
+    const ofKeys = descentStep(
+      keys.map((key): HashPair => [mine.get(key) ?? null, theirs.get(key) ?? null]),
+      keys,
+    )
+    const steps = [this.#rootStep, ...[...this.#descent].flatMap(([path, step]) => (leaf.startsWith(path) ? [step] : [])), ofKeys]
+    if (steps.every((step) => step !== null)) this.#ctx.lastDescent = { peer: this.#goal.peer, atMs: this.#ctx.wallMs, steps }
   }
 
   #exchange(differ: readonly Difference[]): void {

@@ -9,6 +9,7 @@ import type { PartitionedRing } from '../ring/ring-builder.ts'
 import type { RingChange } from '../ring/ring-types.ts'
 import type { DynamoOptions } from '../settings.ts'
 import type { KeyCopy, ValueVersion, Versioning } from '../versions/version-types.ts'
+import type { MerkleDescent } from './merkle-descent.ts'
 import type { RecentQuorums } from './recent-quorums.ts'
 
 /** A message without its envelope. It is untrusted: each field is validated where it is read. */
@@ -37,6 +38,7 @@ export interface NodeContext {
   readonly transfers: TransferState
   readonly admission: AdmissionControl
   readonly recentQuorums: RecentQuorums
+  lastDescent?: MerkleDescent | undefined
 
   /**
    * Sends a request, and calls `done` once with the reply or with null on timeout. The failure detector is told of the request and its

@@ -14,6 +14,7 @@ import { type DynamoOptions, parseDynamoOptions } from '../settings.ts'
 import { encodeDynamoRecord, RecentRecords, streamOf } from '../storage/record-codec.ts'
 import { LiveRecordIndex } from '../storage/records-to-keep.ts'
 import type { Versioning } from '../versions/version-types.ts'
+import type { MerkleDescent } from './merkle-descent.ts'
 import type {
   AdmissionControl,
   DynamoRecord,
@@ -43,6 +44,7 @@ export class NodeKernel implements NodeContext {
   readonly counters = new Map<string, number>()
   readonly dropped = new Map<string, number>()
   readonly recentQuorums = new RecentQuorums()
+  lastDescent: MerkleDescent | undefined
   readonly recentRecords = new RecentRecords()
   readonly liveRecords: Readonly<Record<Stream, LiveRecordIndex>> = { log: new LiveRecordIndex(), bulk: new LiveRecordIndex() }
   options: DynamoOptions

@@ -79,6 +79,7 @@ function buildStatus(kernel: NodeKernel, copies: InMemoryReplicaStore): DynamoSt
     outgoing: transfers.outgoing,
     repairs: Object.fromEntries(copies.repairLog.countsByCause),
     unsynced: copies.bufferedCount,
+    ...(kernel.lastDescent && { descent: kernel.lastDescent }),
     siblings: copies.maxSiblings,
     dropped: Object.fromEntries(kernel.dropped),
     counters: Object.fromEntries(kernel.counters),

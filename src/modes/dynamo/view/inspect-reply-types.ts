@@ -1,6 +1,8 @@
 /** A node's replies to `inspect` queries, used by screens, health checks and `expect`. Each is plain data of at most 64 KB. */
+
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { LeaveProgress, Settings } from '../../../protocol/mode.ts'
+import type { MerkleDescent } from '../core/merkle-descent.ts'
 import type { UpdateCause } from '../core/node-context.ts'
 import { parseMembershipHistory } from '../ring/membership-history.ts'
 import type { RingChange } from '../ring/ring-types.ts'
@@ -39,6 +41,7 @@ export interface DynamoStatus {
   readonly repairs: Readonly<Partial<Record<UpdateCause, number>>>
   /** Number of writes in the write buffer that are not on the disk yet. */
   readonly unsynced: number
+  readonly descent?: MerkleDescent
   /** The largest sibling count of any key on the node. */
   readonly siblings: number
   readonly dropped: Readonly<Record<string, number>>

@@ -77,5 +77,6 @@ export function ringPictureOf(nodes: readonly NodeView[], settings: Settings): R
   const { n, w, quorum, hintedHandoff } = parseDynamoOptions(settings)
   // If fallback nodes do not count, a side may consist of all the members that are not replicas of the key.
   const uncounted = quorum === 'strict' || !hintedHandoff ? Math.max(0, merged.members.length - n) : 0
-  return { nodes: merged.members, owners, writeSideSize: uncounted + w }
+  const widths = owners.map((_, partition) => Number(merged.widthOf(partition).toPrecision(4)))
+  return { nodes: merged.members, owners, writeSideSize: uncounted + w, ...(new Set(widths).size > 1 && { widths }) }
 }

@@ -38,7 +38,7 @@ export function dataPanels(
         : pairItems(groupsOf(task)),
       note: noteOf(task),
     })),
-    panelOf('reduce', 'Shuffle: the values of each key meet', (task) => ({
+    panelOf('reduce', 'Shuffle: what each reducer gets', (task) => ({
       label: `reduce ${task.number}`,
       items: groupItems(groupsOf(task)),
       note: noteOf(task),

@@ -95,6 +95,7 @@ export class FailoverController implements ControllerLogic {
       isSafe: this.#host.isDurable,
       silent: this.#servers.filter((id) => !this.#failureDetector.isAlive(id)),
       quiet: this.#servers.filter((id) => !this.#failureDetector.wasHeardRecently(id)),
+      leaseMs: Math.round(this.#leases.remainingUs(this.#nowUs) / 1_000),
       waitsFor: this.#map.primary === null ? this.#blockedReason : null,
       deadEnd: failoverDeadEndOf(this.#failoverState),
       lost: this.#servers.filter((id) => this.#failureDetector.hasLostDisk(id)),

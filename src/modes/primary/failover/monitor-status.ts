@@ -14,6 +14,8 @@ export interface MonitorStatus {
   readonly silent: readonly EndpointId[]
   /** Servers suspected of failure, because they have been silent for at least half the failure timeout. */
   readonly quiet: readonly EndpointId[]
+  /** What is left of the last lease that it has granted, on its own clock. */
+  readonly leaseMs?: number
   /** Why no primary can be appointed yet; null if there is a primary. */
   readonly waitsFor: string | null
   /** Set if lost disks keep the cluster from having a primary until an operator acts. */

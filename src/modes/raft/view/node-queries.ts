@@ -7,7 +7,7 @@ import { utf8Length } from '../../../protocol/size-limits.ts'
 import { entryLabels } from '../../shared/replication/entry-labels.ts'
 import { EMPTY_DIGEST, extendDigest, formatDigest } from '../../shared/replication/hash-chain.ts'
 import { termRuns } from '../../shared/replication/term-runs.ts'
-import { truncateForReply } from '../../shared/value-truncation.ts'
+import { truncate, truncateForReply } from '../../shared/value-truncation.ts'
 import { isRecentlyActive } from '../membership/reconfiguration.ts'
 import type { RaftRole, RaftState } from '../node-state.ts'
 import type { RaftLog } from '../storage/raft-log.ts'
@@ -92,6 +92,8 @@ export interface RaftStatus extends BriefRaftStatus {
   readonly electionsStarted: number
   readonly electionsWon: number
   readonly sessions: number
+  /** The stored reply of each session. Absent if there are more than `MAX_LISTED_SESSIONS`. */
+  readonly replies?: readonly (readonly [client: EndpointId, serial: number, reply: string])[]
   /** This node's incarnation: how many times it has started. */
   readonly life: number
   readonly dropped: Readonly<Record<string, number>>
@@ -218,9 +220,21 @@ function statusOf(raft: RaftState): RaftStatus {
     electionsStarted: raft.electionsStarted,
     electionsWon: raft.electionsWon,
     sessions: raft.store.sessionCount,
+    ...(raft.store.sessionCount <= MAX_LISTED_SESSIONS && { replies: repliesOf(raft) }),
     life: raft.incarnation,
     dropped: raft.dropped.size === 0 ? {} : Object.fromEntries(raft.dropped),
   })
+}
+
+const MAX_LISTED_SESSIONS = 8
+const MAX_REPLY_LENGTH = 10
+
+function repliesOf({ store }: RaftState): NonNullable<RaftStatus['replies']> {
+  return store
+    .allSessions()
+    .flatMap(({ client, serial, result }) =>
+      result === null ? [] : [[client, serial, truncate(result.value ?? result.status, MAX_REPLY_LENGTH)] as const],
+    )
 }
 
 /** Maximum number of log entries whose terms a status reports: enough to fill a status row on a wide screen. */

@@ -23,7 +23,7 @@ export const dataCommands: readonly ModeCommandSpec[] = [
     name: 'insert',
     usage: ['insert TABLE VALUE…', 'insert TABLE COLUMN=VALUE…'],
     help: 'adds a row to a table; a value may be null',
-    examples: ['insert users 101 Rubi Boim "Tel Aviv" Israel Normal null', 'insert artists id=4 fname=Jim lname=Pepper colour=aubergine'],
+    examples: ['insert users 101 Remi Bask "Tel Aviv" Israel Normal null', 'insert artists id=4 fname=Jim lname=Pepper colour=aubergine'],
     ...STATEMENT,
   },
   {

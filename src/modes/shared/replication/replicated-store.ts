@@ -78,6 +78,11 @@ export class ReplicatedStore {
     this.reappliesRetries = bug === 'no-sessions' || bug === 'volatile-answers'
   }
 
+  /** The sessions, least recently used first. */
+  allSessions(): ClientSession[] {
+    return Array.from(this.sessions, ([, session]) => session)
+  }
+
   get sessionCount(): number {
     return this.sessions.size
   }

@@ -4,8 +4,8 @@ import { usersCutBy } from './in-memory-groups.ts'
 
 describe('fragmented by account', () => {
   test.each([
-    ['user_id=101', ['g1', 'g2'], ['user_id fname lname city country account birthdate', '101 Rubi Boim Tel Aviv Israel Normal null']],
-    ['user_id=101 show=fname,lname', ['g1', 'g2'], ['fname lname', 'Rubi Boim']],
+    ['user_id=101', ['g1', 'g2'], ['user_id fname lname city country account birthdate', '101 Remi Bask Tel Aviv Israel Normal null']],
+    ['user_id=101 show=fname,lname', ['g1', 'g2'], ['fname lname', 'Remi Bask']],
     ['account=Premium show=user_id', ['g2'], ['user_id', '102', '103']],
     ['city="Tel Aviv" show=user_id,account', ['g1', 'g2'], ['user_id account', '101 Normal', '102 Premium']],
   ])('select users %s queries %s', (question, groups, rows) => {
@@ -15,11 +15,11 @@ describe('fragmented by account', () => {
 
 describe('fragmented by columns', () => {
   test.each([
-    ['user_id=101', ['g1', 'g2'], ['user_id fname lname city country account birthdate', '101 Rubi Boim Tel Aviv Israel Normal null']],
-    ['user_id=101 show=fname,lname', ['g1'], ['fname lname', 'Rubi Boim']],
-    ['account=Premium show=fname,lname', ['g1', 'g2'], ['fname lname', 'Tova Milo', 'Lebron James']],
+    ['user_id=101', ['g1', 'g2'], ['user_id fname lname city country account birthdate', '101 Remi Bask Tel Aviv Israel Normal null']],
+    ['user_id=101 show=fname,lname', ['g1'], ['fname lname', 'Remi Bask']],
+    ['account=Premium show=fname,lname', ['g1', 'g2'], ['fname lname', 'Tala Murn', 'Lorcan Jessk']],
     ['city="Tel Aviv" show=user_id', ['g2'], ['user_id', '101', '102']],
-    ['city="Tel Aviv" show=fname', ['g1', 'g2'], ['fname', 'Rubi', 'Tova']],
+    ['city="Tel Aviv" show=fname', ['g1', 'g2'], ['fname', 'Remi', 'Tala']],
   ])('select users %s queries %s', (question, groups, rows) => {
     expectAsked('columns', question, groups, rows)
   })
@@ -51,7 +51,7 @@ test('a fragment that exceeds the reply size limit is not reported as unresponsi
   const users = usersCutBy('account')
   for (let id = 1_000; id < 1_700; id++) users.run('insert', `${id} ${'x'.repeat(100)} Lee Haifa Israel Normal null`)
   const why = 'unknown partial: the rows of one fragment are more than an answer holds, 64 kB, so this is not all; '
-  expect(users.say('select', 'fname=Tova show=user_id')).toBe(`${why}what came: 102 (asked 2 of 2)`)
+  expect(users.say('select', 'fname=Tala show=user_id')).toBe(`${why}what came: 102 (asked 2 of 2)`)
   expect(users.say('table')).toContain(`${why}Normal p16 g1 too many rows; Premium p48 g2 2 rows: 102 103`)
-  expect(users.say('select', 'user_id=101 show=fname')).toBe('fname\nRubi\nasked 2 of 2')
+  expect(users.say('select', 'user_id=101 show=fname')).toBe('fname\nRemi\nasked 2 of 2')
 })

@@ -77,10 +77,10 @@ function groupOf({ part }: Pick<TableFragment, 'part'>): 'g1' | 'g2' {
 
 /** The four rows of the lecture's example `users` table. */
 export const USERS = [
-  '101 Rubi Boim "Tel Aviv" Israel Normal null',
-  '102 Tova Milo "Tel Aviv" Israel Premium null',
-  '103 Lebron James "Los Angeles" USA Premium 1984-12-30',
-  '104 Michael Jordan Chicago USA Normal 1963-02-17',
+  '101 Remi Bask "Tel Aviv" Israel Normal null',
+  '102 Tala Murn "Tel Aviv" Israel Premium null',
+  '103 Lorcan Jessk "Los Angeles" USA Premium 1984-11-21',
+  '104 Maribel Jorvel Chicago USA Normal 1963-04-09',
 ] as const
 
 export function usersCutBy(cut: string, bug = 'none'): Groups {

@@ -45,7 +45,7 @@ describe('values', () => {
   })
 
   test('a date range bound must be in date format', () => {
-    expect(parseTableDefinitions('t: id day=date, rows day: ..2023-13-01')).toBe('t: day is a date like 1984-12-30, not 2023-13-01')
+    expect(parseTableDefinitions('t: id day=date, rows day: ..2023-13-01')).toBe('t: day is a date like 1984-11-21, not 2023-13-01')
   })
 
   test.each([
@@ -175,7 +175,7 @@ describe('writes', () => {
     users.run('update', '101 account=Premium')
     expect(users.run('insert', '101 Ann Lee Haifa Israel Normal null').code).toBe('exists')
     expect(users.run('update', '101 account=Normal').outcome).toBe('ok')
-    expect(shown(users, 'user_id=101 show=fname,account')).toEqual(['Rubi Normal'])
+    expect(shown(users, 'user_id=101 show=fname,account')).toEqual(['Remi Normal'])
   })
 
   test.each(['account', 'columns'])('fragmented by %s, an update of a missing row or on an unresponsive group changes nothing', (cut) => {

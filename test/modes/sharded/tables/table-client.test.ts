@@ -23,7 +23,7 @@ test('a client partitioned from one group writes half a row, and reads partial r
     /^info half-row: g1 has its part of the row; g2: no answer in time/,
   )
   expect(say(scene, 'c1', 'select', 'user_id=101 show=fname,city')).toBe(
-    'info partial: g2 did not answer, so this is not all; what came: Rubi ? (asked 2 of 2)',
+    'info partial: g2 did not answer, so this is not all; what came: Remi ? (asked 2 of 2)',
   )
   expect(say(scene, 'c2', 'select', 'show=fname,city').split('\n')).toContain('Ann      ?')
 })
@@ -38,7 +38,7 @@ test('a row stays in place if the client cannot reach its target fragment', () =
 test('a fragment keeps its rows when it moves to another group', () => {
   const scene = sceneWith('account')
   scene.sendAndWait('c3', 'move', 'p16', 'g2')
-  expect(say(scene, 'c1', 'select', 'account=Normal show=fname')).toBe('fname\nRubi\nMichael\nasked 1 of 1')
+  expect(say(scene, 'c1', 'select', 'account=Normal show=fname')).toBe('fname\nRemi\nMaribel\nasked 1 of 1')
 })
 
 test("the table listing shows a fragment's current shard after a merge", () => {
@@ -58,10 +58,10 @@ test('a client without a map fails with no-map, and an unresponsive group is not
 
 test('row keys are read-only, and keys that only resemble them are ordinary keys', () => {
   const scene = sceneWith('account')
-  const row = 'fname=Rubi lname=Boim city="Tel Aviv" country=Israel account=Premium birthdate=null'
+  const row = 'fname=Remi lname=Bask city="Tel Aviv" country=Israel account=Premium birthdate=null'
   expect(say(scene, 'c1', 'update', '101 account=Premium')).toMatch(/^ok, moved/)
   expect([say(scene, 'c1', 'get', null, 'users@p48/101'), say(scene, 'c1', 'get', null, 'users@p16/101')]).toEqual([row, 'null'])
-  expect(say(scene, 'c1', 'get', null, 'users@p16/')).toMatch(/^104 fname=Michael [^\n]*$/)
+  expect(say(scene, 'c1', 'get', null, 'users@p16/')).toMatch(/^104 fname=Maribel [^\n]*$/)
   for (const [f, value] of [
     ['put', 'x'],
     ['append', 'x'],

@@ -177,7 +177,7 @@ test('a nonexistent day of the month is allowed as a range bound but not as a va
 
 test('null gets its own fragment, and one fragment can hold several values', () => {
   const cars = new Groups('cars', 'cars: plate built=date, rows built: ..1999-12-31 | 2000-01-01..')
-  expect(cars.say('insert', 'A1 1984-12-30')).toBe('ok, asked 1 of 2')
+  expect(cars.say('insert', 'A1 1984-11-21')).toBe('ok, asked 1 of 2')
   expect(cars.say('insert', 'B2 null')).toBe('ok, asked 1 of 2')
   expect(cars.say('table').split('\n').slice(1, 4)).toEqual([
     '..1999-12-31  p16  g1  1 row: A1',

@@ -78,10 +78,11 @@ function sizeOf(item: PictureItem | null): number | undefined {
 
 /** If the tree is too wide, its newest end is in sight, and the rest is reached by scrolling. */
 function Tree({ tree }: { readonly tree: readonly PictureVertex[] }): JSX.Element {
+  const isCompact = tree.every(({ item, note }) => !note && !(typeof item === 'string' ? item : item.text).includes('\n'))
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex: a keyboard must be able to scroll the tree
     <div class="tree-box" tabIndex={0}>
-      <div class="tree">
+      <div class={isCompact ? 'tree compact' : 'tree'}>
         {treeCells(tree).map(({ vertex, row, column, rise }) => (
           <div
             key={vertex.id}

@@ -1,5 +1,6 @@
 /** The hash ring with the owner of each partition, and the recent keys with their replicas. */
 // biome-ignore-all lint/suspicious/noArrayIndexKey: these lists hold no state, and an item is identified by its position.
+
 import type { JSX } from 'preact'
 import type { KeyPlacement } from '../../../../events/event-types.ts'
 import type { RingLayout } from '../../../../protocol/display-types.ts'
@@ -7,7 +8,7 @@ import type { PictureScene } from '../../../messages.ts'
 import { arcPath, CHAR_WIDTH, clamp, coordinates, onCircle, shorten } from '../geometry.ts'
 import type { Frame } from '../layout/frame.ts'
 import { nodeHue, quorumLine } from '../node-look.ts'
-import { keyTags, stretchOf, walkOf } from './ring-walk.ts'
+import { bordersOf, keyTags, stretchOf, walkOf } from './ring-walk.ts'
 
 /** The size of a ring that is not the subject. */
 const SMALL_EM = 6.5
@@ -87,11 +88,10 @@ function Circle({ ring, keys, size, margin, em, isDown }: CircleProps): JSX.Elem
   const band = clamp(size * 0.085, 0.8 * em, 1.5 * em)
   const isLarge = size > 13 * em
   const radius = size / 2 - band / 2 - 0.6 * em
-  const cell = (2 * Math.PI * radius) / count
-  const digit = Math.min(0.8 * em, cell * (ring.nodes.length > 9 ? 0.65 : 0.85))
+  const borders = bordersOf(ring)
   const [newest] = keys
   const walk = newest === undefined ? [] : walkOf(ring, newest)
-  const middleOf = (partition: number): number => (partition + 0.5) / count
+  const middleOf = (partition: number): number => ((borders[partition] ?? 0) + (borders[partition + 1] ?? 0)) / 2
   const [outer, inner] = [radius + band / 2, radius - band / 2]
   return (
     <svg class="circle" width={size} height={size} role="img" aria-label={`A ring of ${count} partitions on ${ring.nodes.length} nodes`}>
@@ -99,11 +99,14 @@ function Circle({ ring, keys, size, margin, em, isDown }: CircleProps): JSX.Elem
         const id = ring.nodes[owner] ?? ''
         const at = onCircle(centre, radius, middleOf(partition))
         const isFaint = walk.length > 0 && !walk.some((step) => step.partition === partition)
-        const gap = cell > 4 ? 0.05 : 0
+        const [from = 0, to = 0] = borders.slice(partition, partition + 2)
+        const cell = 2 * Math.PI * radius * (to - from)
+        const digit = Math.min(0.8 * em, cell * (ring.nodes.length > 9 ? 0.65 : 0.85))
+        const gap = cell > 4 ? 0.05 / count : 0
         return (
           <g key={partition} class={`part ${nodeHue(id)}${isFaint ? ' faint' : ''}`}>
             <title>{`partition ${partition}: ${id}`}</title>
-            <path d={arcPath(centre, radius, (partition + gap) / count, (partition + 1 - gap) / count)} stroke-width={band} />
+            <path d={arcPath(centre, radius, from + gap, to - gap)} stroke-width={band} />
             {digit >= 8 && (
               <text x={at.x} y={at.y} font-size={digit}>
                 {id.slice(1)}
@@ -127,7 +130,7 @@ function Circle({ ring, keys, size, margin, em, isDown }: CircleProps): JSX.Elem
           </g>
         )
       })}
-      {keyTags(keys, count).map(({ key, turn, isNamed }) => {
+      {keyTags(keys, middleOf).map(({ key, turn, isNamed }) => {
         const text = shorten(key, 9)
         const half = (text.length * CHAR_WIDTH * 0.85 * em) / 2
         const at = onCircle(centre, outer + 1.15 * em, turn)

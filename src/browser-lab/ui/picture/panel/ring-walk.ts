@@ -47,8 +47,18 @@ export function stretchOf(ring: RingLayout, placement: KeyPlacement): readonly S
 }
 
 /** `keys` are newest first. Of two keys that are close, only the newer one is named. */
-export function keyTags(keys: readonly KeyPlacement[], partitions: number): readonly { key: string; turn: number; isNamed: boolean }[] {
-  const placed = keys.flatMap(({ key, partition }) => (partition === undefined ? [] : { key, turn: (partition + 0.5) / partitions }))
+export function keyTags(
+  keys: readonly KeyPlacement[],
+  middleOf: (partition: number) => number,
+): readonly { key: string; turn: number; isNamed: boolean }[] {
+  const placed = keys.flatMap(({ key, partition }) => (partition === undefined ? [] : { key, turn: middleOf(partition) }))
   const isClose = (a: number, b: number): boolean => Math.min(Math.abs(a - b), 1 - Math.abs(a - b)) < MIN_TURN_APART
   return placed.map((tag, at) => ({ ...tag, isNamed: !placed.slice(0, at).some(({ turn }) => isClose(turn, tag.turn)) }))
+}
+
+/** Returns where each partition starts, in turns of the ring, and then where the last one ends. */
+export function bordersOf({ owners, widths }: RingLayout): readonly number[] {
+  const borders = [0]
+  for (const partition of owners.keys()) borders.push((borders[partition] ?? 0) + (widths?.[partition] ?? 1 / owners.length))
+  return borders
 }

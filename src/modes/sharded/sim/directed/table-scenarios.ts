@@ -22,14 +22,14 @@ class TableScene extends ShardScene {
 
 export function nullIsWritten(bug: string, seed: number): void {
   const scene = new TableScene(seed, bug, 'birthdate')
-  scene.must('c1', 'insert', TABLE, '103 Lebron James "Los Angeles" USA Premium 1984-12-30')
-  scene.must('c1', 'insert', TABLE, '102 Tova Milo "Tel Aviv" Israel Premium null')
+  scene.must('c1', 'insert', TABLE, '103 Lorcan Jessk "Los Angeles" USA Premium 1984-11-21')
+  scene.must('c1', 'insert', TABLE, '102 Tala Murn "Tel Aviv" Israel Premium null')
   scene.mustBeAsWritten()
 }
 
 export function rowMoves(bug: string, seed: number): void {
   const scene = new TableScene(seed, bug, 'account')
-  scene.must('c1', 'insert', TABLE, '101 Rubi Boim "Tel Aviv" Israel Normal null')
+  scene.must('c1', 'insert', TABLE, '101 Remi Bask "Tel Aviv" Israel Normal null')
   scene.must('c1', 'update', TABLE, '101 account=Premium')
   scene.mustBeAsWritten()
 }
@@ -37,8 +37,8 @@ export function rowMoves(bug: string, seed: number): void {
 /** A client selects all rows while one of the two groups is down. */
 export function groupIsSilent(bug: string, seed: number): void {
   const scene = new TableScene(seed, bug, 'account')
-  scene.must('c1', 'insert', TABLE, '101 Rubi Boim "Tel Aviv" Israel Normal null')
-  scene.must('c1', 'insert', TABLE, '102 Tova Milo "Tel Aviv" Israel Premium null')
+  scene.must('c1', 'insert', TABLE, '101 Remi Bask "Tel Aviv" Israel Normal null')
+  scene.must('c1', 'insert', TABLE, '102 Tala Murn "Tel Aviv" Israel Premium null')
   const dead = scene.nodesOf('g2')
   for (const node of dead) scene.kill(node)
   scene.sendAndWait('c2', 'select', TABLE, 'show=user_id', { timeoutMs: 1_000 })
@@ -48,8 +48,8 @@ export function groupIsSilent(bug: string, seed: number): void {
 
 export function rangeSpansShards(bug: string, seed: number): void {
   const scene = new TableScene(seed, bug, 'hash')
-  scene.must('c1', 'insert', TABLE, '101 Rubi Boim "Tel Aviv" Israel Normal null')
-  scene.must('c1', 'insert', TABLE, '102 Tova Milo "Tel Aviv" Israel Premium null')
+  scene.must('c1', 'insert', TABLE, '101 Remi Bask "Tel Aviv" Israel Normal null')
+  scene.must('c1', 'insert', TABLE, '102 Tala Murn "Tel Aviv" Israel Premium null')
   scene.must('c2', 'select', TABLE, 'user_id=101..102')
   scene.mustBeAsWritten()
 }

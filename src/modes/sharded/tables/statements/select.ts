@@ -48,8 +48,7 @@ export function* select(context: StatementContext, text: string): StatementRun {
   const { where, ranges, show } = query
   const why = validateRow(table, where)
   if (why !== null) return statementFailure('malformed', why)
-  const needed = fragmentsToRead(table, query)
-  const asked = bug === 'range-asks-one' && ranges.length > 0 ? needed.slice(0, 1) : needed
+  const asked = fragmentsAskedBy(table, query, bug)
   const key = primaryKeyOf(table, where)
   const keys = key === null ? [null] : keySpellingsOf(context, key)
   const reads = asked.flatMap((fragment) => keys.map((key) => ({ fragment, key })))
@@ -140,4 +139,9 @@ function rowsInReply({ outcome, value = null }: StatementResult, key: string | n
   if (key === null) return parseFragmentScan(value)
   const { columns } = parseRowRecord(value)
   return new Map(columns === null ? [] : [[key, decodeColumns(columns)]])
+}
+
+export function fragmentsAskedBy(table: FragmentedTable, query: SelectQuery, bug: string | undefined): readonly TableFragment[] {
+  const needed = fragmentsToRead(table, query)
+  return bug === 'range-asks-one' && query.ranges.length > 0 ? needed.slice(0, 1) : needed
 }

@@ -1,5 +1,6 @@
 /** A server of a group: a Raft node that holds shards and, while it is the leader, serves transactions. */
 
+import type { KvStore } from '../../../../models/kv-store.ts'
 import { TRANSACTION_STEP } from '../../../../models/operations.ts'
 import { assert } from '../../../../protocol/assert.ts'
 import type { EndpointId, InspectQuery, Machine, MachineTimer, Output, StepInput } from '../../../../protocol/machine.ts'
@@ -10,6 +11,7 @@ import { type RaftExtension, RaftNode } from '../../../raft/node.ts'
 import { isTransferring, type LeaderState, type RaftState } from '../../../raft/node-state.ts'
 import { NO_SESSION } from '../../../shared/replication/client-command.ts'
 import { ShardStateMachine } from '../../group/shard-state-machine.ts'
+import { listedRows } from '../../listed-rows.ts'
 import { parseShardOptions } from '../../settings.ts'
 import { groupOf } from '../../shard-map/shard-map.ts'
 import { FragmentScanner } from '../../tables/fragment-scanner.ts'
@@ -28,6 +30,7 @@ import { Site } from './site.ts'
 export class GroupServer implements Machine, RaftExtension {
   readonly #node: RaftNode
   readonly #raft: RaftState
+  readonly #keys: KvStore
   readonly #shards: ShardStateMachine
   readonly #state: TransactionState
   readonly #site: Site
@@ -38,15 +41,16 @@ export class GroupServer implements Machine, RaftExtension {
   constructor(options: NodeMachineOptions, raftBug: string) {
     const { id, settings, bug } = options
     const { replicas, placement } = parseShardOptions(settings)
-    const created: ShardStateMachine[] = []
+    const created: { shards: ShardStateMachine; keys: KvStore }[] = []
     this.#node = new RaftNode({ ...options, bug: raftBug }, (keys) => {
       const shards = new ShardStateMachine(keys, placement, bug)
-      created.push(shards)
+      created.push({ shards, keys })
       return new FragmentScanner(shards, keys)
     })
     assert(created[0] !== undefined, 'a Raft node creates its store at once')
-    this.#shards = created[0]
-    this.#state = created[0].transactions
+    this.#keys = created[0].keys
+    this.#shards = created[0].shards
+    this.#state = this.#shards.transactions
     const raft = this.#node.extend(this)
     this.#raft = raft
     this.#site = new Site({
@@ -122,7 +126,7 @@ export class GroupServer implements Machine, RaftExtension {
     if (query.what !== 'status' || query.brief) return answer
     const report = this.#report()
     const activity = shortActivity({ ...report, finished: this.#state.finished })
-    return Object.assign(answer as object, { transactions: report.counts, activity })
+    return Object.assign(answer as object, { transactions: report.counts, activity, rows: listedRows(this.#keys) })
   }
 
   receive(from: EndpointId, raw: unknown): boolean {

@@ -115,7 +115,7 @@ function captionOf({ id, plan, outcome, voters, locked, isCoordinatorDown }: Tra
     const ending = typeof outcome === 'number' ? 'committed' : 'aborted'
     return `The transaction of ${client} is ${ending}${locked.length > 0 ? ', but still holds locks' : ''}.`
   }
-  if (isCoordinatorDown) return `The coordinator ${plan?.coordinator} is down. Groups that voted yes must keep the locks of ${client}.`
+  if (isCoordinatorDown) return `The coordinator ${plan?.coordinator} is down, and the transaction of ${client} is not finished.`
   const waits = sites.flatMap(({ waiters }) =>
     waiters.flatMap((one) => one.holders.map((holder) => `${clientOf(one.id)} waits for a lock of ${clientOf(holder)}.`)),
   )

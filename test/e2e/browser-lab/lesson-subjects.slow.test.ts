@@ -1,0 +1,53 @@
+/** Takes lessons in Chromium: each must draw its subject from the run, and its "Hand in" link must earn the point. */
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { beforeAll, expect, it } from 'vitest'
+import { freshFolder, runBuilt } from '../built-cli-runner.ts'
+import { describeInChromium } from '../chromium.ts'
+import { opened, writePage } from './built-page.ts'
+import { react, takeLesson } from './lesson-student.ts'
+import { button, CALM, POLL, shows, TEST_MS } from './page-actions.ts'
+
+/** The lesson, the card, and what its panels must show. */
+const SUBJECTS = [
+  ['dynamo/merkle-trees', 6, /root (\w{4}).*leaf.*city.*15 equal.*root (?!\1)/s],
+  ['dynamo/map-on-every-node', 2, /v6.*v6.*v6.*v5.*v5.*v6/s],
+  ['dynamo/sloppy-and-hints', 2, /(n\d)\s*dead\s*1\. replica.*4\. fallback.*hint for \1/s],
+  ['primary/back-in-time', 3, /at 3.*at 3.*at 2/s],
+  ['primary/nap-longer-than-the-lease', 6, /n1\s*paused.*s left.*for n2/s],
+  ['clients/retries-once', 6, /(c1\s+#2\s+101.*){3}/s],
+  ['spark/lost-partition', 4, /input 1.*again.*(cached.*){3}/s],
+  ['sharded/table-who-is-asked', 3, /n1: not asked.*101.*104.*n2: asked.*102.*103/s],
+] as const
+
+describeInChromium('the subject of a lesson', (visit) => {
+  let url: string
+  beforeAll(async () => {
+    url = await writePage(SUBJECTS.map(([lesson]) => lesson))
+  })
+  const at = (fragment, look) => visit(`${url}#${fragment}`, look, CALM)
+
+  it.each(SUBJECTS)('is drawn in %s', { timeout: TEST_MS }, (lesson, card, shown) =>
+    at(`lesson=${lesson}&card=${card}`, async (page) => {
+      await expect.poll(async () => (await page.locator('.panel').allInnerTexts()).join(), POLL).toMatch(shown)
+    }),
+  )
+
+  it('is handed in from the list, after going back and a new visit', { timeout: TEST_MS }, () =>
+    at('lesson=clients/retries-once', async (page) => {
+      await takeLesson(page)
+      await shows(page, '.lesson-panel .hand-in')
+      await react(page, () => button(page, 'Back').click())
+      await page.goto('about:blank')
+      await page.goto(`${url}#lesson=primary/back-in-time`)
+      await opened(page)
+      await button(page, 'Lessons').click()
+      await page.locator('dialog .hand-in').first().click()
+      await shows(page, '.link-copied b')
+      const cwd = freshFolder()
+      writeFileSync(join(cwd, 'ada.txt'), await page.evaluate(() => navigator.clipboard.readText()))
+      const { out } = await runBuilt(['mark', 'ada.txt', '--key', 'clients/retries-once', '--csv', '-'], '', cwd)
+      expect(out).toMatch(/^ada,lesson,1,1,/m)
+    }),
+  )
+})
