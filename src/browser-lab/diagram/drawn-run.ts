@@ -90,10 +90,11 @@ function drawnSendsIn(log: readonly RunEvent[], queued: ReadonlySet<Send>): Read
       ? { ...event, phase, arrives: arrived.has(event.message) }
       : []
   })
-  const series = groupBy(sends, ({ phase, process, to, label, arrives }) => [phase, process, to, label, arrives].join())
+  const series = groupBy(sends, ({ phase, process, to, label, series, arrives }) => [phase, process, to, series ?? label, arrives].join())
   const drawn = [...series.values()].flatMap((equal) => {
     const last = equal.at(-1) as Send
-    return equal.length <= MAX_REPEATS ? equal : [equal[0] as Send, { ...last, label: `${last.label} (sent ${equal.length} times)` }]
+    const count = equal.every(({ label }) => label === last.label) ? `sent ${equal.length} times` : `last of ${equal.length}`
+    return equal.length <= MAX_REPEATS ? equal : [equal[0] as Send, { ...last, label: `${last.label} (${count})` }]
   })
   return new Map(drawn.map((send) => [send.message, send]))
 }

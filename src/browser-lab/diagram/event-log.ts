@@ -85,7 +85,15 @@ export class EventLog implements RunObserver {
     const [oldest] = this.#numbers.keys()
     if (this.#numbers.size > MAX_RUN_EVENTS) this.#numbers.delete(oldest as string)
     const endsHandshake = isUserClient(to) && isIncarnationRefusal(body ?? {})
-    this.#add({ kind: 'send', process: from, to, message, label, ...(endsHandshake && { endsHandshake }) })
+    this.#add({
+      kind: 'send',
+      process: from,
+      to,
+      message,
+      label,
+      ...(body?.type === 'reply' && { series: body.type }),
+      ...(endsHandshake && { endsHandshake }),
+    })
     if (this.#absent.get(to) === 'crash') this.#add({ kind: 'loss', message })
   }
 

@@ -13,6 +13,8 @@ export type RunEventBody =
       readonly message: number
       readonly label: string
       readonly endsHandshake?: true
+      /** Messages with the same value are repeats, although their labels differ, as the replies to a retried request may. */
+      readonly series?: string
     }
   | { readonly kind: 'receive'; readonly process: EndpointId; readonly message: number }
   | { readonly kind: 'loss'; readonly message: number }

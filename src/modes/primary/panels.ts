@@ -24,10 +24,8 @@ export function leasePanels(source: PictureSource): PicturePanel[] {
     return role === 'primary' && state !== 'dead' ? barOf(id, leaseMs ?? 0) : []
   })
   const monitor = activeMonitor(picturedViews(source))
-  return [
-    { title: 'Lease, when each primary last read its clock', rows: holders },
-    { title: "Lease, on the monitor's clock", rows: monitor ? [barOf(`for ${monitor.map.primary}`, monitor.leaseMs ?? 0)] : [] },
-  ]
+  const granted = monitor ? [barOf(`monitor, for ${monitor.map.primary}`, monitor.leaseMs ?? 0)] : []
+  return [{ title: 'The lease, as each last saw it on its own clock', rows: [...holders, ...granted] }]
 }
 
 export function positionPanels({ processes }: PictureSource): PicturePanel[] {

@@ -11,5 +11,5 @@ export function describeContents(message: Message): string | null {
   if (Array.isArray(children)) return `${children.flat().length} hashes`
   if (Array.isArray(leaves)) return `list of ${plural(leaves.flat().length, 'key')}`
   if (Array.isArray(items) && message.type.startsWith('sync-')) return plural(items.length, 'value')
-  return null
+  return message.type === 'gossip-taken' ? 'got the map' : null
 }

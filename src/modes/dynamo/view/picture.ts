@@ -37,7 +37,7 @@ function treePanels(source: PictureSource): PicturePanel[] {
   if (latest === undefined)
     return [
       {
-        title: 'No trees have been found to differ yet',
+        title: 'Keys at each replica',
         rows: statuses.map(({ id, keys }) => ({ label: id, items: [plural(keys, 'key')] })),
       },
     ]
@@ -52,7 +52,10 @@ function treeOf(steps: readonly DescentStep[], side: number): PictureVertex[] {
     const parent = String(depth - 1)
     const hash = hashes[side]?.slice(0, HASH_LENGTH) ?? ''
     const place = depth === 0 ? 'root ' : depth === steps.length - 2 ? 'leaf ' : ''
-    const text = key === undefined ? place + hash : `${hash === '' ? 'no ' : ''}${sanitizeForDisplay(key, MAX_KEY_LENGTH)}`
+    const text =
+      key === undefined
+        ? place + (/^0+$/.test(hashes[side] ?? '') ? 'empty' : hash)
+        : `${hash === '' ? 'no ' : ''}${sanitizeForDisplay(key, MAX_KEY_LENGTH)}`
     const vertices: PictureVertex[] = [{ id: String(depth), parent, item: { text, style: 'bad' } }]
     if (equal > 0) vertices.push({ id: `${depth}=`, parent, item: { text: `${equal} equal`, style: 'dim' } })
     if (differing > 0) vertices.push({ id: `${depth}!`, parent, item: `${differing} differ` })
