@@ -11,6 +11,8 @@ import { decreases, isDurable, loses, type RankedStep, restamps, switches } from
 import { overlap, valuesIn } from './values.ts'
 
 const MAX_WIDTH = 72
+/** The characters that are kept before the first difference of two long values. */
+const CONTEXT_LENGTH = 6
 /** Of the lighter changes only the first is offered, unless the step has no other. */
 const MIN_WEIGHT = 2
 
@@ -45,7 +47,7 @@ export function detailsOf({ step, reasons }: RankedStep, conflict: Conflict): De
     reasons.includes('waits') || conflict.steps.some(({ elapsed }) => elapsed?.reason === 'clock' && elapsed.since === step.number)
   const details: Detail[] = [
     ...(isTimed ? [{ text: `at ${Math.round(step.atUs / MS)} ms`, weight: 4 }] : []),
-    ...(isUnchanged ? [{ text: 'no change', weight: reasons.includes('ignores') ? 8 : 3 }] : []),
+    ...(isUnchanged ? [{ text: 'no change', weight: reasons.includes('ignores') || reasons.includes('unchanged') ? 8 : 3 }] : []),
     ...changes.filter((change) => change.isMajor || offered.includes(change)),
     ...notes,
     ...sendsOf(step, conflict),
@@ -100,7 +102,7 @@ function weightOf(change: StateChange, step: Step, conflict: Conflict): number {
   if (isRead(change, step, conflict)) return 10
   if (restamps(change, step, conflict)) return 9
   if (decreases(change)) return 6
-  if (switches(change) && !isDurable(path)) return 4
+  if (switches(change)) return isDurable(path) ? 5 : 4
   // A process that only remembers the request which it has just received tells nothing new.
   const isRemembered = isClient(step.message?.from ?? '') && path.startsWith('memory.') && before === undefined && step.sent.length > 0
   if (valuesIn(after, conflict.values).length > 0) return isDurable(path) ? 7 : isRemembered ? 0 : 6
@@ -112,10 +114,18 @@ function weightOf(change: StateChange, step: Step, conflict: Conflict): number {
 
 /** Shortens each side by itself, so that a long old value cannot hide the new one. */
 export function changeText({ path, before, after }: StateChange): string {
-  const sides = (before === undefined ? [after] : [before, after]).map((value) => compact(formatValue(value)))
-  const room = Math.max(MAX_WIDTH / 2, MAX_WIDTH - path.length)
+  const whole = (before === undefined ? [after] : [before, after]).map((value) => compact(formatValue(value)))
+  const room = Math.max(MAX_WIDTH / 2, MAX_WIDTH - path.length - (whole.length === 1 ? 0 : ':  → '.length))
+  const sides = textWidth(whole.join('')) > room ? withoutCommonStart(whole) : whole
   const width = Math.max(room / sides.length, sides.length === 1 ? 0 : room - Math.min(...sides.map(textWidth)))
   return `${path.replace(/^memory\./, '')}: ${sides.map((side) => shorten(side, Math.floor(width))).join(' → ')}`
+}
+
+function withoutCommonStart(sides: readonly string[]): readonly string[] {
+  const [before = [], after = []] = sides.map((side) => [...side])
+  const differsAt = before.findIndex((character, at) => character !== after[at])
+  const cut = differsAt - CONTEXT_LENGTH
+  return cut > 1 ? [before, after].map((side) => `…${side.slice(cut).join('')}`) : sides
 }
 
 /** Leaves out the quotes of words. */

@@ -4,17 +4,20 @@ import { TEXT_WIDTH } from '../../events/step-text.ts'
 import type { Step, StepMessage } from '../../events/step-types.ts'
 import { isClient } from '../../protocol/endpoint-ids.ts'
 import { formatNamedMessage, isOp } from '../../user-protocol/step-text.ts'
+import { groupBy } from '../../util/group-by.ts'
 import { isObject } from '../../util/schema.ts'
 import { ellipsize, textWidth } from '../../util/text-width.ts'
 import { type Conflict, isNamedIn, isRead } from './conflict.ts'
 import { changeText, compact, type Detail, detailsOf, withoutInnerNames } from './step-details.ts'
 import { loses, type RankedStep } from './step-ranking.ts'
 import { INDENT, wrap } from './summary-text.ts'
-import { overlap } from './values.ts'
+import { overlap, valuesIn } from './values.ts'
 
 /** A detail of this weight is worth a third row. */
 const THIRD_ROW_WEIGHT = 4.5
 const MAX_RECOVERY_HANDLERS = 3
+/** A message that is ignored this often is resent in vain, and is no stray duplicate. */
+const MIN_IGNORED = 5
 
 type Fields = Readonly<Record<string, unknown>>
 
@@ -31,8 +34,22 @@ export function formatEntries(chosen: readonly RankedStep[], conflict: Conflict,
   })
 }
 
-/** Returns the handlers of the recovery phase that touch the conflict, and as far as there is room, the timeouts of the chosen steps. */
 export function tellingHandlers(conflict: Conflict, chosen: readonly RankedStep[]): Step[] {
+  const acting = actingHandlers(conflict, chosen)
+  const ignoring = ignoringHandlers(conflict).filter(({ text }) => !acting.some((step) => step.text === text))
+  return [...acting, ...ignoring.slice(0, 1)]
+}
+
+/** In a stuck run, returns the handlers that keep ignoring a message about the conflict. */
+function ignoringHandlers({ violation, ignored, values }: Conflict): Step[] {
+  if (violation.isStall !== true) return []
+  return [...groupBy(ignored, ({ step }) => step.text)].flatMap(([text, equal]) =>
+    equal.length >= MIN_IGNORED && valuesIn(text, values).length > 0 ? (equal[0]?.step ?? []) : [],
+  )
+}
+
+/** Returns the handlers of the recovery phase that touch the conflict, and as far as there is room, the timeouts of the chosen steps. */
+function actingHandlers(conflict: Conflict, chosen: readonly RankedStep[]): Step[] {
   const timeouts = chosen.flatMap(({ step }) =>
     conflict.timeouts.flatMap(({ setIn, firedIn }) => (setIn === step && firedIn.kind === 'recover' ? [firedIn] : [])),
   )
@@ -119,7 +136,8 @@ function formatEntry(prefix: string, entry: RankedStep, conflict: Conflict, maxR
 /** Returns the step's sentence and shorter forms of it, with weights that compete with those of the details. */
 function headsOf({ step, reasons }: RankedStep, shownFields: Fields): Detail[] {
   const { text, message, kind, isDuplicate } = step
-  const critical = reasons.includes('critical') ? ' (the critical step)' : ''
+  // The write that breaks a rule for the end is always a point of no return, even if another step should have prevented or undone it.
+  const critical = reasons.includes('critical') && !reasons.includes('writes') ? ' (the critical step)' : ''
   if (kind !== 'deliver' || message === undefined) return formsOf(text, text).map((form) => ({ ...form, text: form.text + critical }))
   const how = isDuplicate ? ', a duplicate' : reasons.includes('late') ? `, late (sent in step ${message.sentIn})` : ''
   return formsOf(formatNamedMessage(message), withoutRepeats(message, shownFields)).map((form) => ({

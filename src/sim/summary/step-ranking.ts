@@ -2,7 +2,7 @@
  * Ranks the steps of a failing run by how much they tell about its conflict. In a shrunk run nearly every step is needed, so a replay
  * without a step cannot choose among them. The ranking is a heuristic: it decides what is tested and shown, and claims nothing.
  */
-import type { StateChange, Step } from '../../events/step-types.ts'
+import type { StateChange, Step, StepMessage } from '../../events/step-types.ts'
 import { isClient } from '../../protocol/endpoint-ids.ts'
 import { type Conflict, type ConflictingOperation, isRead } from './conflict.ts'
 import { overlap, recordsWith, valuesIn } from './values.ts'
@@ -23,6 +23,8 @@ const WEIGHTS = {
   duplicate: 30,
   /** The step's message has a value of the conflict, which the receiver neither keeps nor passes on. */
   ignores: 40,
+  /** A message of another server changes nothing in a process whose state breaks the rule. */
+  unchanged: 40,
   /** The step keeps a stored value of the conflict, but changes a number beside it, such as its version or ballot. */
   restamps: 70,
   /** The step reads the clock long after an earlier step did. */
@@ -83,7 +85,11 @@ export function rankSteps(conflict: Conflict, findings: Findings): RankedStep[] 
       const share = SHARES[name] * Math.min(WEIGHTS.critical, Math.max(own, fromLater))
       inherited.set(sources[name], Math.max(inherited.get(sources[name]) ?? 0, share))
     }
-    return { step, reasons, weight: isImplied(step, conflict) ? 0 : own + fromLater }
+    return {
+      step,
+      reasons,
+      weight: isImplied(step, conflict) || (onlyResends(step, conflict) && !repeatsEffect(step, steps)) ? 0 : own + fromLater,
+    }
   })
   return discountRepeats(ranked.toReversed(), conflict).sort((a, b) => b.weight - a.weight)
 }
@@ -96,6 +102,30 @@ function isImplied({ number, kind, process, changes }: Step, { steps, operations
   // In the recovery phase a request can arrive without a step of its own.
   if (kind === 'invoke' && steps.at(-1)?.kind === 'recover') return false
   return kind === 'sync' || kind === 'network' || (isClient(process ?? '') && kind !== 'timer' && number < steps.length)
+}
+
+/** Whether a timer only sends what its process has sent before, and at most counts its tries. */
+function onlyResends(step: Step, { steps }: Conflict): boolean {
+  const { kind, number, sent, changes, notes } = step
+  if (kind !== 'timer' || number === steps.length || sent.length === 0 || notes.length > 0 || !changes.every(grows)) return false
+  const earlier = new Set(earlierStepsOf(step, steps).flatMap((other) => other.sent.map(contentOf)))
+  return sent.every((message) => earlier.has(contentOf(message)))
+}
+
+/** Whether a message of this step arrives, and an equal one does too. A retry that is applied twice is a common fault. */
+function repeatsEffect({ number }: Step, steps: readonly Step[]): boolean {
+  const applied = steps.flatMap(({ kind, message }) => (kind === 'deliver' ? (message ?? []) : []))
+  return applied.some(
+    (one) => one.sentIn === number && applied.some((other) => other.sentIn < number && contentOf(other) === contentOf(one)),
+  )
+}
+
+function contentOf({ from, to, type, body }: StepMessage): string {
+  return JSON.stringify([from, to, type, body])
+}
+
+function grows({ before, after }: StateChange): boolean {
+  return typeof before === 'number' && typeof after === 'number' && after > before
 }
 
 /** A step that does what an earlier one did, as at a second replica, tells less. */
@@ -122,13 +152,15 @@ function reasonsOf(step: Step, conflict: Conflict, { critical, late }: Findings)
   const effects = Number(changes.length > 0) + Number(step.sent.length > 0)
   const facts: Record<Reason, boolean> = {
     conflict: isEmitter || number === steps.length || (writes(step) && !steps.slice(number).some(writes)),
-    critical: number === critical,
+    // The last resend before a timeout is the last chance to recover, but no decision of the protocol.
+    critical: number === critical && !onlyResends(step, conflict),
     loses: changes.some((change) => loses(change, step, conflict)),
     fault: kind === 'crash' || kind === 'restart' || kind === 'fault',
     late: late.has(number),
     answers: conflict.operations.some((operation) => answersWithoutValue(step, operation, conflict)),
     duplicate: step.isDuplicate === true,
     ignores: isBetweenServers && valuesIn(message.body, values).some((value) => !kept.includes(value) && !held.includes(value)),
+    unchanged: isBetweenServers && kind === 'deliver' && changes.length === 0 && conflict.states.some((state) => state.process === process),
     givesUp: conflict.giveUps.has(number) && kind !== 'recover',
     stores: changes.some(({ path, after }) => valuesIn(after, values).some((value) => isDurable(path) || !held.includes(value))),
     restamps: changes.some((change) => restamps(change, step, conflict)),
@@ -186,7 +218,6 @@ export function isDurable(path: string): boolean {
  */
 export function isOvertaken({ message, kind, number, isDuplicate, changes }: Step, steps: readonly Step[]): boolean {
   if (kind !== 'deliver' || message === undefined || isDuplicate) return false
-  const grows = ({ before, after }: StateChange): boolean => typeof before === 'number' && typeof after === 'number' && after > before
   const replaced = changes.filter((change) => change.before !== undefined && change.after !== undefined && !grows(change))
   const asking = steps[(steps[message.sentIn - 1]?.message?.sentIn ?? 0) - 1]
   const asked = asking?.process === message.to && changes.length > 0 ? asking.changes.filter(grows) : []

@@ -9,7 +9,7 @@ import type { ScheduleInMode } from '../../../src/sim/schedule/saved-schedule.ts
 import type { Choice } from '../../../src/sim/schedule/schedule.ts'
 import { ScheduleRun } from '../../../src/sim/schedule/schedule-run.ts'
 import { findConflict } from '../../../src/sim/summary/conflict.ts'
-import { detailsOf } from '../../../src/sim/summary/step-details.ts'
+import { changeText, detailsOf } from '../../../src/sim/summary/step-details.ts'
 import { type SummaryOptions, summariseTrace, type TraceSummary } from '../../../src/sim/summary/trace-summary.ts'
 import { textWidth } from '../../../src/util/text-width.ts'
 import { folderWith } from '../../user-protocol/loader/protocol-files.ts'
@@ -205,4 +205,19 @@ describe('a summary', () => {
     expect(checkedSummary(failing).steps).toEqual([1, 3])
     expect(findConflict(failing)?.recovery.map(({ changes }) => changes.map(({ path }) => path))).toEqual([['disk.value', 'memory.lost']])
   })
+})
+
+it.each([
+  ['no-bar', /receives finish [^*]*no change/],
+  ['refuse-empty-cancel', /receives finish [^*]*no change/],
+  ['undo-only-answered', /timer tick:[^*]*→ absent/],
+])('shows the faulty step of %s, and no tick that only resends', async (bug, faulty) => {
+  const text = checkedSummary(await load(bug)).lines.join('\n')
+  expect(text).toMatch(faulty)
+  expect(text).not.toMatch(/n1 fires the timer tick:\s+\S+ticks: \d → \d; sends reserve/)
+})
+
+it('keeps the part in which two long values differ', () => {
+  const start = 'a '.repeat(60)
+  expect(changeText({ path: 'disk.log', before: `${start}old`, after: `${start}new` })).toMatch(/old.* → .*new/)
 })
