@@ -15,6 +15,7 @@ import type { LastingFaultLimits, LastingFaults } from './liveness/lasting-fault
 import type { WorldView } from './nemesis/fault-injector.ts'
 import type { LongFaultPlan } from './nemesis/long-faults.ts'
 import type { ClientRequest, ScriptedFault, SendRequest } from './nemesis/scripted-fault.ts'
+import type { TimedFaultPlan } from './nemesis/timed-faults.ts'
 import type { RefusalLog } from './runner/refusal-log.ts'
 import type { Scenario, ScenarioChanges } from './runner/scenario.ts'
 import type { SeedScope } from './runner/seed-scope.ts'
@@ -136,6 +137,8 @@ export interface SimTest extends Partial<ProcessViews> {
   checkSafety?(): void
   /** Called after the step `Scenario.exploredAfter`. */
   beginSearchedSteps?(): void
+  /** Returns the faults that replace all others in this seed, or null. */
+  drawTimedFaults?(): TimedFaultPlan | null
   /** Called when the short faults are over. Returns the long ones that follow, or null. */
   drawLongFaults?(): LongFaultPlan | null
   /** What the run has left untested, given how long its longest fault lasted. That is null if it had no random faults. */

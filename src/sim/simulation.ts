@@ -5,7 +5,7 @@ import type { MachineMode } from '../protocol/machine-mode.ts'
 import type { Settings } from '../protocol/mode.ts'
 import type { Situation } from '../protocol/situations.ts'
 import { Violation } from './invariants/invariant-checker.ts'
-import { isStaleSeed, type Scenario, type ScenarioChanges } from './runner/scenario.ts'
+import { isStaleSeed, isTimedSeed, type Scenario, type ScenarioChanges } from './runner/scenario.ts'
 import type { Schedule } from './schedule/schedule.ts'
 import type { GuidedSearch, SearchCounts } from './search/search-types.ts'
 import type { ShrinkEngine } from './shrinking/shrink-engine.ts'
@@ -89,7 +89,7 @@ export function drawSimTest(mode: SimulatedMode, seed: number, changes: Scenario
 
 /** Returns the changes with which a seed drives its own run. */
 export function changesOfSeed({ simulation }: SimulatedMode, seed: number, changes?: ScenarioChanges): ScenarioChanges | undefined {
-  return simulation.hasCalmSeeds === true && isStaleSeed(seed) ? { calm: true, ...changes } : changes
+  return simulation.hasCalmSeeds === true && (isStaleSeed(seed) || isTimedSeed(seed)) ? { calm: true, ...changes } : changes
 }
 
 export function hasDirectedScenario({ simulation }: SimulatedMode, bug: string): boolean {

@@ -118,11 +118,14 @@ export interface Scenario {
 
 export type ScenarioChanges = Partial<Omit<Scenario, 'seed'>>
 
-/** The seeds 20, 26, 32, and so on have stale messages. None has long faults, and lower seeds keep the runs that scripts may name. */
-const STALE_SEEDS = { first: 20, period: 6 }
-
+/** The seeds 8, 14, 20, and so on have stale messages. None of them has long faults. */
 export function isStaleSeed(seed: number): boolean {
-  return seed >= STALE_SEEDS.first && (seed - STALE_SEEDS.first) % STALE_SEEDS.period === 0
+  return seed >= 8 && seed % 6 === 2
+}
+
+/** In a mode with calm seeds, the seeds 11, 23, 35, and so on have timed faults. None of them has stale messages or long faults. */
+export function isTimedSeed(seed: number): boolean {
+  return seed % 12 === 11
 }
 
 /** By default a stale message is no older than the seed's late ones, since the checks of a mode may assume that bound. */

@@ -19,10 +19,11 @@ import {
 import type { RecordedAction } from '../nemesis/fault-actions.ts'
 import { FaultInjector } from '../nemesis/fault-injector.ts'
 import { formatLinks, type Link } from '../nemesis/links.ts'
-import { type LoadPace, runLongFaults } from '../nemesis/long-faults.ts'
+import { type LoadPace, type LongFaultHost, runLongFaults } from '../nemesis/long-faults.ts'
 import { Nemesis } from '../nemesis/nemesis.ts'
 import { longestOutageUs } from '../nemesis/outage-length.ts'
 import { ADMIN_CLIENT, type SendRequest } from '../nemesis/scripted-fault.ts'
+import { TimedFaults } from '../nemesis/timed-faults.ts'
 import { type ClientRequest, type DirectedPhase, FRESH_CLIENT, type RecoveryPhase, type RunAccess, type SimTest } from '../sim-test.ts'
 import { MAX_WAKE_US, type SimEndpoint } from '../world/endpoint.ts'
 import type { HeldDatagram } from '../world/network.ts'
@@ -281,7 +282,7 @@ export class SimRun implements RecoveryPhase {
 
   #runFaultPhase(): void {
     this.#world.boot()
-    const { scenario, minOkOps, wantedOkOps = minOkOps } = this.#test
+    const { scenario } = this.#test
     if (this.#test.direct !== undefined) {
       this.#runDirected(this.#test.direct)
       return
@@ -290,22 +291,28 @@ export class SimRun implements RecoveryPhase {
       this.#world.runUntil(0)
       return
     }
+    for (const id of scenario.clients) this.#scheduleRequest(this.#client(id))
+    const hasSucceeded = (): boolean => this.#outcomes.ok > 0
+    const setPace = (pace: LoadPace): void => {
+      this.#pace = pace
+    }
+    const host = { world: this.#world, injector: this.#injector, nemesis: this.#nemesis, scenario, hasSucceeded, setPace }
+    const timed = this.#test.drawTimedFaults?.() ?? null
+    if (timed === null) this.#runRandomFaults(host)
+    else new TimedFaults(host, timed).run()
+    this.#faultsEndedUs = this.nowUs
+    this.okUnderFaults = this.#outcomes.ok
+  }
+
+  #runRandomFaults(host: LongFaultHost): void {
+    const { scenario, minOkOps, wantedOkOps = minOkOps } = this.#test
     const stale = staleProfileOf(scenario)
     if (stale !== null) this.#world.aimStaleMessages(stale)
-    for (const id of scenario.clients) this.#scheduleRequest(this.#client(id))
     this.#nemesis.start()
     this.#world.runUntil(scenario.faultPhaseUs)
     while (this.#outcomes.ok < wantedOkOps && this.nowUs < scenario.maxFaultPhaseUs) this.advance(SECOND)
     const plan = this.#test.drawLongFaults?.() ?? null
-    if (plan !== null) {
-      const hasSucceeded = (): boolean => this.#outcomes.ok > 0
-      const setPace = (pace: LoadPace): void => {
-        this.#pace = pace
-      }
-      runLongFaults({ world: this.#world, injector: this.#injector, nemesis: this.#nemesis, scenario, hasSucceeded, setPace }, plan)
-    }
-    this.#faultsEndedUs = this.nowUs
-    this.okUnderFaults = this.#outcomes.ok
+    if (plan !== null) runLongFaults(host, plan)
   }
 
   #runDirected(direct: (phase: DirectedPhase) => void): void {

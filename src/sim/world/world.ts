@@ -67,6 +67,14 @@ export interface WorldObserver {
   onScriptedFault?(fault: { readonly atUs: number; readonly kind: 'fault' | 'undone'; readonly text: string }): void
 }
 
+/** Takes chosen datagrams from the network, and delivers them itself. */
+export interface DatagramInterceptor {
+  /** Returns whether it has taken the datagram. */
+  onSend(datagram: HeldDatagram, isLost: boolean): boolean
+  onArrival?(datagram: HeldDatagram): void
+  releaseAll(): void
+}
+
 export interface WorldOptions {
   readonly observer?: WorldObserver | undefined
   readonly mode: MachineMode
@@ -119,7 +127,7 @@ export class World implements SimEnvironment {
   readonly #nodeIds: ReadonlySet<EndpointId>
   /** Takes the datagrams that are sent, in place of the network, while a schedule drives the run. */
   #capture: ((from: EndpointId, to: EndpointId, bytes: Uint8Array) => void) | null = null
-  #stale: StaleMessages | null = null
+  #interceptor: DatagramInterceptor | null = null
   isManual = false
   #nowUs = 0
   #events = 0
@@ -201,7 +209,7 @@ export class World implements SimEnvironment {
     // Like the real relay, drop a datagram whose link was blocked while it was in flight.
     const isCut = this.network.isCut(from, to)
     const delivered = !isCut && (this.#endpoints.get(to)?.deliver(from, bytes, decoded) ?? false)
-    if (delivered) this.#stale?.onArrival(datagram)
+    if (delivered) this.#interceptor?.onArrival?.(datagram)
     this.#traceWriter.hashEvent(delivered ? 'deliver' : 'drop', to, null)
     this.#options.observer?.onDatagram?.(datagram, sentUs, delivered ? this.#nowUs : isCut ? 'cut' : 'down')
   }
@@ -340,12 +348,16 @@ export class World implements SimEnvironment {
 
   healNetwork(): void {
     this.#deliverHeld(this.network.heal())
-    this.#stale?.releaseAll()
+    this.#interceptor?.releaseAll()
+  }
+
+  intercept(interceptor: DatagramInterceptor): void {
+    this.#interceptor = interceptor
   }
 
   /** From now on, the network aims some of its late and duplicated datagrams at the moments when they can mislead. */
   aimStaleMessages(profile: StaleProfile): void {
-    this.#stale = new StaleMessages(profile, seededRandom(`${this.#options.scenario.seed}/stale`), {
+    this.#interceptor = new StaleMessages(profile, seededRandom(`${this.#options.scenario.seed}/stale`), {
       profile: () => this.network.profile,
       incarnationOf: (id) => this.#endpoint(id).incarnation,
       now: () => this.#nowUs,
@@ -531,7 +543,7 @@ export class World implements SimEnvironment {
   #sendOverNetwork(from: EndpointId, to: EndpointId, bytes: Uint8Array, decoded: readonly unknown[] | undefined): void {
     const datagram = { from, to, bytes }
     const copies = this.network.send(this.#nowUs, from, to, bytes)
-    if (this.#stale?.onSend(datagram, copies.length === 0) === true) return
+    if (this.#interceptor?.onSend(datagram, copies.length === 0) === true) return
     // The receiver takes over the messages that were decoded for the checker. Duplicated and corrupted datagrams are decoded on arrival,
     // so that no two deliveries share an object.
     for (const { atUs, bytes: copy } of copies)

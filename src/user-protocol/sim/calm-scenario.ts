@@ -2,8 +2,10 @@
  * Turns a scenario into a calm one. Under many faults few operations finish, so a mistake that needs a whole operation to overtake one late
  * message seldom shows. Here clients at different nodes compete for one key, many messages are late, and the only outages are quick restarts.
  */
+
 import { seededRandom } from '../../protocol/random.ts'
 import { MS } from '../../protocol/time.ts'
+import { isTimedSeed } from '../../sim/runner/scenario.ts'
 import type { Program } from '../resolved-definition.ts'
 import { allowedFaults, type CustomScenario, faultModelOf, mayPin } from './scenario.ts'
 
@@ -18,7 +20,7 @@ export function calmScenario(program: Program, scenario: CustomScenario): Custom
   const lateUs = random.pick(LATE_MS) * MS
   // Short runs are cheap, and often reach the first ballots and ids, which a restart may use again.
   const faultPhaseUs = random.pick([1, 2, 4, 8]) * lateUs
-  return {
+  const calm: CustomScenario = {
     ...scenario,
     preset: 'calm with stale messages',
     network: {
@@ -48,4 +50,6 @@ export function calmScenario(program: Program, scenario: CustomScenario): Custom
     // If only a leader serves, clients that keep to their nodes do not compete.
     pinned: mayPin(program) ? random.pick([1, 1, 0.2]) : 0,
   }
+  if (!isTimedSeed(scenario.seed)) return calm
+  return { ...calm, preset: 'calm with timed faults', network: { ...calm.network, loss: 0, duplicate: 0, late: 0 } }
 }

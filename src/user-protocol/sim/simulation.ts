@@ -13,8 +13,9 @@ import type { HistoryCheckResult } from '../../sim/invariants/history-checks.ts'
 import { type InvariantChecker, Stall, Violation } from '../../sim/invariants/invariant-checker.ts'
 import type { LongFaultPlan } from '../../sim/nemesis/long-faults.ts'
 import type { ScriptedFault } from '../../sim/nemesis/scripted-fault.ts'
+import type { TimedFaultPlan } from '../../sim/nemesis/timed-faults.ts'
 import type { RefusalLog } from '../../sim/runner/refusal-log.ts'
-import { defaultSettings, type ScenarioChanges } from '../../sim/runner/scenario.ts'
+import { defaultSettings, isTimedSeed, type ScenarioChanges } from '../../sim/runner/scenario.ts'
 import { mergeScopes, type SeedScope } from '../../sim/runner/seed-scope.ts'
 import type { DirectedPhase, OutgoingMessage, ProgressCheck, RecoveryPhase, RunAccess, SimTest } from '../../sim/sim-test.ts'
 import { FRESH_CLIENT } from '../../sim/sim-test.ts'
@@ -56,6 +57,7 @@ import {
 import { drawScriptedFaults } from './scripted-faults.ts'
 import { ProtocolSearch } from './search/guided-search.ts'
 import { ProtocolShrinkEngine } from './shrinking/shrink-engine.ts'
+import { drawTimedFaults } from './timed-fault-plan.ts'
 import { CustomWorkload } from './workload.ts'
 
 /**
@@ -276,6 +278,11 @@ class CustomSimTest implements SimTest {
 
   beginSearchedSteps(): void {
     if (this.scenario.sendsToSelf === true) this.#cluster.sendToSelf()
+  }
+
+  drawTimedFaults(): TimedFaultPlan | null {
+    const { calm, seed } = this.scenario
+    return calm === true && isTimedSeed(seed) ? drawTimedFaults(this.#program, this.scenario, this.#cluster.time) : null
   }
 
   drawLongFaults(): LongFaultPlan | null {

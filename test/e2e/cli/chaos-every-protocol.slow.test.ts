@@ -46,12 +46,11 @@ test('there are protocols of each kind', () => {
 })
 
 describe.each([
-  ['a round', '--simulated --seed 1 --rounds 1 --length 4s', FILES, IN_CI],
-  // The files have tests of their own in the simulator.
-  ['the search', '--seed 1 --rounds 0 --patience 4', [], []],
-])('%s', (_, flags, files, inCi) => {
+  ['a round', '--simulated --seed 1 --rounds 1 --length 4s', IN_CI],
+  ['the search', '--seed 1 --rounds 0 --patience 4', []],
+])('%s', (_, flags, inCi) => {
   const tagsOf = (name) => (inCi.includes(name) ? [] : ['deep'])
-  for (const file of files)
+  for (const file of FILES)
     test(`takes ${file}`, { ...LONG, tags: tagsOf(file), skip: FAILING.includes(file) && !HAS_LIBRARIES }, async () => {
       const { chaos, text } = await exitCodes(file, null, file === NEEDS_FULL_ROUND ? flags.replace(' --length 4s', '') : flags)
       expect(FAILING.includes(file) ? [0, 1] : [0], text).toContain(chaos)
