@@ -7,7 +7,8 @@ import { capitalised, code, list, paragraphs, text } from './markdown.ts'
 const LISTED_ELSEWHERE: Readonly<Record<string, string>> = { mode: '../README.md#modes', bug: 'bugs.md' }
 
 export function settingsReference(raft: Mode, others: readonly Mode[], paperModes: readonly Mode[]): string {
-  const raftRows = raft.settings.map(rowOf)
+  // Each mode has panels of its own.
+  const raftRows = raft.settings.filter(({ name }) => name !== 'panel').map(rowOf)
   const sections = [raft, ...others].flatMap((mode) => {
     const rows = mode.settings.filter((setting) => !isAppSetting(setting)).map(rowOf)
     const extendsRaft = mode !== raft && raftRows.every((row) => rows.includes(row))
@@ -17,7 +18,7 @@ export function settingsReference(raft: Mode, others: readonly Mode[], paperMode
     })
     return [
       `## ${capitalised(mode.name)} mode`,
-      extendsRaft ? 'All settings of [Raft mode](#raft-mode), and:' : '',
+      extendsRaft ? 'All settings of [Raft mode](#raft-mode) but `panel`, and:' : '',
       mode.settings.some(isAppSetting) ? 'The settings of [an application](#an-application), and:' : '',
       list([...rows.filter((row) => !extendsRaft || !raftRows.includes(row)), ...presets]),
     ]
