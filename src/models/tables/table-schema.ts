@@ -133,7 +133,7 @@ export const COLUMN_TYPES: Readonly<Record<TableColumn['kind'], ColumnType>> = {
     example: '101',
     accepts: (value) => parseNumber(value) !== null,
   },
-  date: { description: 'a date like 1984-11-21', example: '1984-12-30', accepts: isDate },
+  date: { description: 'a date like 1984-11-21', example: '1984-11-21', accepts: isDate },
 }
 
 const WHOLE_TYPE: ColumnType = { description: 'a whole number like 101', example: '101', accepts: (value) => WHOLE_NUMBER.test(value) }
