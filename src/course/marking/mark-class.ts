@@ -64,7 +64,7 @@ export async function markClass(
         const { solutionHash, isLate } = submission
         const named = {
           ...result,
-          rows: result.rows.map((row) => ({ ...row, ...lab, solutionHash, isLate })),
+          rows: result.rows.map((row) => ({ ...row, ...lab, solutionHash, isLate, rowCount: result.rows.length })),
           ...(labs.length > 1 && { lab: lab.lab }),
         }
         marked.set(submission, named)

@@ -12,6 +12,8 @@ export interface MarkRow {
   /** See `Fingerprinted` and `StudentName`. `markClass` adds these too. */
   readonly solutionHash?: string | undefined
   readonly isLate?: boolean | undefined
+  /** The number of rows of this hand-in. */
+  readonly rowCount?: number
   /** The name of the `lab todo` block. */
   readonly block: string
   /** Null if the points could not be determined; `result` says why. */

@@ -80,13 +80,14 @@ function play(weeks) {
     expect(result.totals).toEqual(Object.fromEntries(Object.keys(folder).map((student) => [student, totalOf(student)])))
     const changed = Object.keys(DAMAGED).filter((student, at) => rows.length > 0 && totalOf(student) !== before[at])
     expect(result.changes.map(({ student }) => student).sort()).toEqual(changed)
-    const dropped = stood.filter((id) => !standing().includes(id)).map((id) => id.split(' ')[0])
+    const dropped = stood.filter((id) => !standing().includes(id))
+    const aboveMaximum = standing().filter((id) => decisions.get(id) > 2)
     expect(
       result.warnings
         .map((text) => text.split(':')[0])
         .filter((name) => name in DAMAGED)
         .sort(),
-    ).toEqual(dropped.sort())
+    ).toEqual([...dropped, ...aboveMaximum].map((id) => id.split(' ')[0]).sort())
     csv = result.csv
   }
 }

@@ -5,7 +5,7 @@
 import { groupBy } from '../../../util/group-by.ts'
 import type { MarkRow } from '../mark-row.ts'
 import type { HandInIdentity } from '../marking-types.ts'
-import { isDecided, markedPointsOf, type StoredRow, solutionOf } from './stored-row.ts'
+import { isDecided, markedPointsOf, rowCountOf, type StoredRow, solutionOf } from './stored-row.ts'
 import { numberOf } from './totals.ts'
 import { LAB_COLUMN, LATE_COLUMN, MARKED_COLUMN, markedCell } from './writer.ts'
 
@@ -91,7 +91,8 @@ export class HandInHistory {
     for (const row of handIn) {
       row.set('handin', String(number))
       row.set(LATE_COLUMN, isLate === true ? 'yes' : '')
-      if (solutionHash !== undefined) row.set(MARKED_COLUMN, markedCell(solutionHash, markedPointsOf(row)))
+      if (solutionHash !== undefined)
+        row.set(MARKED_COLUMN, markedCell(solutionHash, markedPointsOf(row), rowCountOf(row) || handIn.length))
     }
   }
 

@@ -3,15 +3,16 @@
 import { groupBy } from '../../../util/group-by.ts'
 import type { MarkRow } from '../mark-row.ts'
 import type { HandInIdentity, StudentName } from '../marking-types.ts'
+import { doubtsAbout } from './doubtful-marks.ts'
 import { HandInHistory } from './hand-in-history.ts'
 import { groupHandIns, type HandIn, mergeHandIns } from './hand-ins.ts'
 import { type MarkingReview, reviewTotals, teachersRowWarnings } from './marking-review.ts'
 import { mixtureWarnings } from './mixture-warnings.ts'
 import { CI_SLICE_COLUMN, parseMarksCsv, REQUIRED_COLUMNS } from './reader.ts'
-import type { StoredRow } from './stored-row.ts'
+import { rowCountOf, type StoredRow, solutionOf } from './stored-row.ts'
 import { type Identities, identifyStudents, namesakeWarnings } from './student-identity.ts'
 import type { StoredMark } from './totals.ts'
-import { totalsOf } from './totals.ts'
+import { numberOf, totalsOf } from './totals.ts'
 import {
   type CsvDialect,
   extraColumnsOf,
@@ -121,6 +122,8 @@ export class MarksTable {
   get marked(): ReadonlySet<string> {
     const works = this.#existingRows.map((cells) => ({ work: this.#cell(cells, 'work'), open: this.#isUnmarked(cells) }))
     const open = new Set(works.flatMap((one) => (one.open ? [one.work] : [])))
+    for (const [work, rows] of groupBy(this.#storedRows(), (row) => row.get('work')))
+      if (rows.some((row) => rowCountOf(row) > rows.length)) open.add(work)
     return new Set(works.flatMap(({ work }) => (work === '' || open.has(work) ? [] : [work])))
   }
 
@@ -145,6 +148,8 @@ export class MarksTable {
         lab: this.#cell(cells, LAB_COLUMN),
         block: this.#cell(cells, 'block'),
         points: this.#cell(cells, 'points'),
+        of: numberOf(this.#cell(cells, 'of')),
+        solution: solutionOf({ get: (column) => this.#cell(cells, column) }),
         isLate: this.#cell(cells, LATE_COLUMN) !== '',
         handIn: this.#isTeachers(cells) ? null : { number: Number(this.#cell(cells, 'handin')), work: this.#cell(cells, 'work') },
       }))
@@ -195,7 +200,11 @@ export class MarksTable {
     const totals = totalsOf(marks, [])
     const { changes, warnings } = reviewTotals(totalsOf(earlierMarks, []), totals, history.notes)
     const students = new Set(marks.flatMap(({ student, handIn }) => (handIn === null ? [] : student)))
-    const ofTable = [...namesakeWarnings(totals, present), ...teachersRowWarnings(this.#storedRows(), students)]
+    const ofTable = [
+      ...namesakeWarnings(totals, present),
+      ...teachersRowWarnings(this.#storedRows(), students),
+      ...doubtsAbout(marks, wholeLabs),
+    ]
     return { changes, warnings: [...this.#run.warnings, ...ofTable, ...history.warningsOfGone(handIns, wholeLabs), ...warnings] }
   }
 

@@ -11,8 +11,13 @@ export interface StoredRow {
 }
 
 /** Returns `Fingerprinted.solutionHash`. Rows of 0.6.0 and earlier have none. */
-export function solutionOf(row: StoredRow): string | undefined {
+export function solutionOf(row: Pick<StoredRow, 'get'>): string | undefined {
   return row.get(MARKED_COLUMN).split(' ')[0] || undefined
+}
+
+/** Returns how many rows marking gave to this row's hand-in, or 0 if that was not recorded. */
+export function rowCountOf(row: StoredRow): number {
+  return Number(row.get(MARKED_COLUMN).split(' ')[2] ?? 0)
 }
 
 export function markedPointsOf(row: StoredRow): number | null {

@@ -35,8 +35,8 @@ export const STUDENT_COLUMN = 'splitbrain_student'
 export const MARKED_COLUMN = 'splitbrain_marked'
 export const LATE_COLUMN = 'splitbrain_late'
 
-export function markedCell(solutionHash: string, points: number | null): string {
-  return `${solutionHash} ${points ?? 'none'}`
+export function markedCell(solutionHash: string, points: number | null, rowCount = 0): string {
+  return `${solutionHash} ${points ?? 'none'} ${rowCount}`
 }
 
 /** The columns that marking fills, as opposed to those of the teacher. */
@@ -92,7 +92,7 @@ export function markRowCells(row: MarkRow, columns: readonly string[], excel: bo
     [LAB_COLUMN]: row.lab,
     [TITLE_COLUMN]: row.title,
     [STUDENT_COLUMN]: null,
-    [MARKED_COLUMN]: row.solutionHash === undefined ? null : markedCell(row.solutionHash, row.points),
+    [MARKED_COLUMN]: row.solutionHash === undefined ? null : markedCell(row.solutionHash, row.points, row.rowCount),
     [LATE_COLUMN]: row.isLate === true ? 'yes' : null,
   }
   return columns.map((name) => {

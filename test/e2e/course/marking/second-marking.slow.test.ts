@@ -1,5 +1,5 @@
 /** Continues tables of 0.6.0 that have a teacher's points, after the student has added a link for another lab. */
-import { cpSync, writeFileSync } from 'node:fs'
+import { cpSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { freshFolder } from '../../built-cli-runner.ts'
@@ -29,4 +29,13 @@ test('an archive without any work has rows for its students', async () => {
   const { stdout, exitCode } = await cli(root, 'mark decided/class --key keys --csv -')
   expect(stdout).toMatch(/^Ada Lee_1,attack,,2,/m)
   expect(exitCode).toBe(3)
+})
+
+test('a deleted row is marked again', async () => {
+  const root = copyOfFixtures()
+  const totals = async () => (await cli(root, 'mark correction/class --key keys/gate.md --csv new.csv --totals -')).stdout
+  expect(await totals()).toMatch(/^Ada Lee_1,3,/m)
+  const table = join(root, 'new.csv')
+  writeFileSync(table, readFileSync(table, 'utf8').replace(/^Ada Lee_1,attack,.*\r?\n/m, ''))
+  expect(await totals()).toMatch(/^Ada Lee_1,3,/m)
 })
