@@ -148,7 +148,14 @@ async function checkServersOf(source: LabSource): Promise<void> {
   await checkServersInstalled(runOptionsForLab({ source, labRun }, { seed: null, patience: 1 }))
 }
 
-export function lessonLines(lessons: readonly LessonInfo[], course = readCourseWeeks(), at: PlayPlace = 'shell'): readonly string[] {
+/** The first line of a lesson's row has that lesson, for a menu. */
+export type ListingLine = string | { readonly text: string; readonly lesson: LessonInfo }
+
+export function textsOf(lines: readonly ListingLine[]): string[] {
+  return lines.map((line) => (typeof line === 'string' ? line : line.text))
+}
+
+export function lessonLines(lessons: readonly LessonInfo[], course = readCourseWeeks(), at: PlayPlace = 'shell'): readonly ListingLine[] {
   const titles = [...new Set([...course.map(({ title }) => title), ...lessons.map(({ week }) => week)])]
   const parts = titles.map((title) => weekRows(lessons, title, course)).filter((rows) => rows.length > 0)
   return [...parts.flatMap((rows, index) => (index === 0 ? rows : ['', ...rows])), '', ...progressSummary(lessons, at)]
@@ -160,10 +167,10 @@ export function weekOrThemeLines(
   query: string | null,
   course = readCourseWeeks(),
   at: PlayPlace = 'prompt',
-): readonly string[] | null {
+): readonly ListingLine[] | null {
   const next = nextLesson(lessons, null)
-  const rowsOfWeek = (title: string | undefined): readonly string[] => (title === undefined ? [] : weekRows(lessons, title, course))
-  const rowsOfQuery = (): readonly string[] => {
+  const rowsOfWeek = (title: string | undefined): readonly ListingLine[] => (title === undefined ? [] : weekRows(lessons, title, course))
+  const rowsOfQuery = (): readonly ListingLine[] => {
     if (query === 'paths') return pathRows(pathsOf(lessons))
     if (query !== null)
       return /^\d+$/.test(query) ? rowsOfWeek(lessons.find((lesson) => isOfWeek(lesson, query))?.week) : themeRows(lessons, query)
@@ -193,7 +200,7 @@ export function weekOrThemeLines(
   ]
 }
 
-function pathRows(paths: readonly ListedPath<LessonInfo>[]): readonly string[] {
+function pathRows(paths: readonly ListedPath<LessonInfo>[]): readonly ListingLine[] {
   return paths.flatMap(({ title, lessons }, at) => [...(at === 0 ? [] : ['']), title, ...rowsOf(lessons)])
 }
 
@@ -201,13 +208,13 @@ export function themesOf(lessons: readonly LessonInfo[]): readonly string[] {
   return [...new Set(lessons.map(({ theme }) => theme))]
 }
 
-function themeRows(lessons: readonly LessonInfo[], query: string): readonly string[] {
+function themeRows(lessons: readonly LessonInfo[], query: string): readonly ListingLine[] {
   const theme = lessons.find((lesson) => isOfTheme(lesson, query))?.theme ?? query
   const own = lessons.filter((lesson) => lesson.theme === theme)
   return own.length === 0 ? [] : [themeTitles().get(theme) ?? theme, ...rowsOf(own)]
 }
 
-function weekRows(lessons: readonly LessonInfo[], title: string, course: readonly CourseWeek[]): readonly string[] {
+function weekRows(lessons: readonly LessonInfo[], title: string, course: readonly CourseWeek[]): readonly ListingLine[] {
   const coming = course.find((week) => week.title === title)?.coming ?? []
   const rows = [
     ...rowsOf(lessons.filter(({ week }) => week === title)),
@@ -216,19 +223,16 @@ function weekRows(lessons: readonly LessonInfo[], title: string, course: readonl
   return rows.length === 0 ? [] : [title, ...rows]
 }
 
-function rowsOf(lessons: readonly LessonInfo[]): readonly string[] {
+function rowsOf(lessons: readonly LessonInfo[]): readonly ListingLine[] {
   const width = Math.max(0, ...lessons.map(({ name }) => name.length))
   return lessons.flatMap((lesson) => {
     const head = `${STATUS_GLYPHS[lessonStatus(lesson)]} ${`${lesson.minutes}`.padStart(2)} min  `
     // Pad the name less if the title would otherwise wrap, even though the titles then no longer line up.
     const nameWidth = Math.min(width, COLUMNS - head.length - 2 - lesson.title.length)
-    return wrapPieces(`${head}${lesson.name.padEnd(nameWidth)} `, [lesson.title, ...progressLabel(lesson)], CONTINUATION_INDENT)
+    const pieces = [lesson.title, ...progressLabel(lesson)]
+    const [text = '', ...rest] = wrapPieces(`${head}${lesson.name.padEnd(nameWidth)} `, pieces, CONTINUATION_INDENT)
+    return [{ text, lesson }, ...rest]
   })
-}
-
-/** Whether this line of a listing is the first one of the lesson. */
-export function beginsRowOf({ name }: LessonInfo, line: string): boolean {
-  return `${line} `.includes(` min  ${name} `)
 }
 
 function wrapPieces(first: string, pieces: readonly string[], indent: string, columns = COLUMNS): readonly string[] {

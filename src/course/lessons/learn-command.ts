@@ -6,13 +6,14 @@ import { modes } from '../../modes/core-modes.ts'
 import { stateFolder } from '../../util/io/state-folder.ts'
 import { findCourseTerm } from '../glossary/course-terms.ts'
 import {
-  beginsRowOf,
   type LessonInfo,
+  type ListingLine,
   lessonLines,
   lessonList,
   nextLesson,
   type PlayPlace,
   playLine,
+  textsOf,
   themesOf,
   weekOrThemeLines,
 } from './catalogue.ts'
@@ -42,8 +43,9 @@ function glossaryLines(lessons: readonly LessonInfo[], query: string, at: PlayPl
 }
 
 /** Suggests the next lesson of the course if it is listed, or else the next of those that are. */
-function withMenu(lines: readonly string[], lessons: readonly LessonInfo[]): CourseOverview {
-  const listed = lines.flatMap((text, line) => lessons.filter((info) => beginsRowOf(info, text)).map((info) => ({ info, line })))
+function withMenu(listing: readonly ListingLine[], lessons: readonly LessonInfo[]): CourseOverview {
+  const lines = textsOf(listing)
+  const listed = listing.flatMap((row, line) => (typeof row === 'string' ? [] : { info: row.lesson, line }))
   if (listed.length === 0) return { lines }
   const entries = listed.map(({ info, line }) => ({ lesson: info.name, line }))
   const nextIndexes = [lessons, listed.map(({ info }) => info)]

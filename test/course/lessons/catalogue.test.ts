@@ -9,6 +9,7 @@ import {
   nextLesson,
   readLesson,
   suggestLesson,
+  textsOf,
   weekOrThemeLines,
 } from '../../../src/course/lessons/catalogue.ts'
 import { chooseRun, createLesson, findHeadingIndex, playCommand } from '../../../src/course/lessons/lesson-builder.ts'
@@ -20,6 +21,12 @@ import { reproductionCommand } from '../../../src/lab/suites/suite-result.ts'
 import { everyNth, SLOW } from '../../quick-tier.ts'
 import { papers } from '../marking/submission-fixtures.ts'
 import { lessonFrom, sourceOf } from './player-harness.ts'
+
+const allLines = (...args) => textsOf(lessonLines(...args))
+const linesOf = (...args) => {
+  const lines = weekOrThemeLines(...args)
+  return lines && textsOf(lines)
+}
 
 const begun: LessonProgress = { mode: 'raft', steps: 1, of: 3, right: 0, asked: 1, at: '2026-11-20T10:00:00Z', finishedAt: null }
 const done: LessonProgress = { ...begun, steps: 3, right: 1, finishedAt: '2026-11-20T11:00:00Z' }
@@ -46,7 +53,7 @@ test('every theme has a title in the guide, and every lab file is listed in the 
   const lessons = lessonList(new Map())
   const themes = new Set(lessons.map(({ theme }) => theme).filter((theme) => theme !== ''))
   expect(themes.size).toBeGreaterThan(10)
-  for (const theme of themes) expect(weekOrThemeLines(lessons, theme)?.[0]).toMatch(/^[A-Z]/)
+  for (const theme of themes) expect(linesOf(lessons, theme)?.[0]).toMatch(/^[A-Z]/)
   const files = (await loadLabs({ paths: [labsFolder()], stdin: null, tags: [] })).map(({ file }) => bundledLabName(resolve(file)))
   expect(lessons.map(({ name }) => name).sort()).toEqual(files.sort())
   expect(readCourseWeeks().flatMap(({ title }) => /^Week (\d+): [A-Z]/.exec(title)?.[1] ?? [])).toEqual(
@@ -75,7 +82,7 @@ test('a moved lesson opens by its old name, and its progress carries over to the
 })
 
 test('a finished lesson with questions still answered wrongly is listed as run, not learnt', () => {
-  const listed = (progress: LessonProgress): string => lessonLines([info('log/a', progress)], []).join('\n')
+  const listed = (progress: LessonProgress): string => allLines([info('log/a', progress)], []).join('\n')
   expect(listed({ ...done, right: 0 })).toMatch(
     /○ .*\(run, 0 of 1 predictions right\)\n\n1 of 1 finished, and in 1 of them a question is still open \(○\)\n○ run: .*\nnext: /s,
   )
@@ -86,8 +93,8 @@ test('a finished lesson with questions still answered wrongly is listed as run, 
 
 test.each([null, begun, done, { ...done, right: 0 }])('the shipped lessons are listed untruncated within 80 columns: %j', (progress) => {
   const lessons = lessonList(new Map()).map((lesson) => ({ ...lesson, progress }))
-  const all = lessonLines(lessons)
-  expect([...all, ...(weekOrThemeLines(lessons, 'dynamo') ?? [])].filter((line) => line.length > 80)).toEqual([])
+  const all = allLines(lessons)
+  expect([...all, ...(linesOf(lessons, 'dynamo') ?? [])].filter((line) => line.length > 80)).toEqual([])
   for (const { title } of lessons) expect(all.join('\n')).toContain(title)
 })
 
@@ -111,7 +118,7 @@ test('a lesson is suggested for a name with no theme or with a typo', () => {
 
 test("the prompt lists the next lesson's week, or the named week or theme, and how to start", () => {
   const lessons = [info('log/a', done), info('network/b'), info('network/c')]
-  expect(weekOrThemeLines(lessons, null, [])).toEqual([
+  expect(linesOf(lessons, null, [])).toEqual([
     'Week 4: The network',
     '   4 min  network/b  NETWORK/B',
     '   4 min  network/c  NETWORK/C',
@@ -122,15 +129,15 @@ test("the prompt lists the next lesson's week, or the named week or theme, and h
     'next: play network/b   (NETWORK/B, 4 min)',
   ])
   const log = '✓  4 min  log/a  LOG/A (learnt, 1 of 1 predictions right)'
-  expect(weekOrThemeLines(lessons, 'log', [])?.slice(0, 2)).toEqual(['The log', log])
-  expect(weekOrThemeLines(lessons, '3', [])?.slice(0, 2)).toEqual(['Week 3: The log', log])
-  expect(weekOrThemeLines(lessons, 'nets', [])).toBeNull()
-  expect(weekOrThemeLines(lessons, '14', [])).toBeNull()
+  expect(linesOf(lessons, 'log', [])?.slice(0, 2)).toEqual(['The log', log])
+  expect(linesOf(lessons, '3', [])?.slice(0, 2)).toEqual(['Week 3: The log', log])
+  expect(linesOf(lessons, 'nets', [])).toBeNull()
+  expect(linesOf(lessons, '14', [])).toBeNull()
 })
 
 test('the list shows by week the status, progress, score, upcoming lessons and the exact next command', () => {
   const course = [{ title: 'Week 3: The log', lessons: [], coming: ['Logs that shrink'] }]
-  expect(lessonLines([info('log/a', done), info('log/b', begun), info('smoke')], course)).toEqual([
+  expect(allLines([info('log/a', done), info('log/b', begun), info('smoke')], course)).toEqual([
     'Week 3: The log',
     '✓  4 min  log/a  LOG/A (learnt, 1 of 1 predictions right)',
     '·  4 min  log/b  LOG/B (1 of 3 steps, 0 of 1 predictions right)',
@@ -144,7 +151,7 @@ test('the list shows by week the status, progress, score, upcoming lessons and t
     '      LOG/B, 4 min',
   ])
   const limped = { ...done, steps: 2 }
-  expect(lessonLines([info('log/a', limped)], [])).toEqual([
+  expect(allLines([info('log/a', limped)], [])).toEqual([
     'Week 3: The log',
     '·  4 min  log/a  LOG/A (2 of 3 steps, 1 of 1 predictions right)',
     '',
