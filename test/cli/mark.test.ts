@@ -88,7 +88,7 @@ it('the rerun command for a student includes --folder', async () => {
 it('flags are forwarded to the marker', async () => {
   const { asked } = await cli('a.md b --key key.md --csv - --seed-from name --jobs 3 --patience 2'.split(' '))
   const request = { solutions: ['a.md', 'b'], key: 'key.md', csv: null, seedFromName: true, jobs: 3, patience: 2 }
-  expect(asked).toEqual([{ ...request, continueTable: expect.any(Function) }])
+  expect(asked).toEqual([{ ...request, continueTable: expect.any(Function), isDecided: expect.any(Function) }])
   const csv = join(mkdtempSync(join(tmpdir(), 'splitbrain-mark-')), 'marks.csv')
   expect((await cli(['a.md', '--key', 'key.md', '--csv', csv])).asked).toMatchObject([{ csv, seedFromName: false, patience: 1 }])
 })
