@@ -1,7 +1,7 @@
 /** Marks generated weeks into one table, with a teacher and a spreadsheet between the runs, and compares the totals with a gradebook. */
 import { csvFormat, csvParse } from 'd3-dsv'
 import fc from 'fast-check'
-import { expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { MarksTable } from '../../../src/course/marking/csv/marks-table.ts'
 import { formatPlatformTotals } from '../../../src/course/marking/csv/platform-totals.ts'
 import { totalsOf } from '../../../src/course/marking/csv/totals.ts'
@@ -12,16 +12,16 @@ const LABS = ['door', 'gate']
 const pointsOf = (answer) => [0, 0, 2, null][answer]
 
 /** `folder` has each student's answers by lab. They stand in one text, as on a platform. */
-function mark(csv, folder, key = '') {
+function mark(csv, folder, key = '', renamed = {}) {
   const table = new MarksTable('marks.csv', csv, { separator: ',', excel: false })
   const handIns = Object.entries(folder).flatMap(([student, answers]) => {
     const links = Object.entries(answers).map(([lab, answer]) => `https://example.edu/#lesson=${lab}&do=${answer}`)
     const file = { student, earlierName: student, hasPlatformId: /_\d+$/.test(student), content: { ok: true, text: links.join('\n') } }
-    return Object.keys(answers).map((lab) => ({ ...file, lab, ...fingerprintsOf(lab + key, file, [lab]) }))
+    return Object.keys(answers).map((lab) => ({ ...file, link: lab, lab: renamed[lab] ?? lab, ...fingerprintsOf(lab + key, file, [lab]) }))
   })
   const stored = table.continueWith(handIns, [])
   for (const handIn of handIns.filter(({ work }) => !stored.has(work))) {
-    const points = pointsOf(folder[handIn.student][handIn.lab])
+    const points = pointsOf(folder[handIn.student][handIn.link])
     const rows = [
       { ...handIn, block: 'attack', points, of: 2, seed: '1', result: points === null ? 'not marked' : 'same', runs: `1: ${points}` },
     ]
@@ -33,7 +33,7 @@ function mark(csv, folder, key = '') {
     csv: table.text(),
     sums,
     totals: Object.fromEntries(sums.students.map(({ student, total }) => [student, total])),
-    ...table.review(LABS),
+    ...table.review(LABS.map((lab) => renamed[lab] ?? lab)),
   }
 }
 
@@ -108,6 +108,38 @@ test('the teacher can join the ids that two assignments gave to one student', ()
   const joined = mark(first.csv.replace('Ada_57', 'Ada_11'), { Ada_11: { door: 2 }, Ada_57: { gate: 0 } })
   expect([joined.totals, joined.warnings]).toEqual([{ Ada_11: 2 }, []])
   expect(mark(joined.csv, { Ada_11: { door: 2 }, Ada_57: { gate: 2 } }).totals).toEqual({ Ada_11: 4 })
+})
+
+describe('a table that the teacher has edited', () => {
+  const ada = (answer) => ({ Ada: { door: answer } })
+  const edited = (csv, edit) => csvFormat(edit([...csvParse(csv)]))
+  const corrected = (csv) => edited(csv, ([first, ...others]) => [{ ...first, points: 1.5 }, ...others])
+  const [once, twice] = [mark('', ada(2)).csv, mark(mark('', ada(0)).csv, ada(2)).csv]
+  const withRow = (row) => edited(once, (rows) => [...rows, { student: 'Ada', splitbrain_lab: 'door', ...row }])
+
+  test.each([
+    ['a bonus', withRow({ block: 'bonus', points: 1 }), 3, 0],
+    ['a bonus that has become a date', withRow({ block: 'bonus', points: 46508 }), 46510, 1],
+    ['a row for a task that is marked too', withRow({ block: 'attack', points: 1 }), 3, 1],
+    ['a correction of a hand-in that was replaced', corrected(twice), 2, 1],
+    ['a correction whose end was announced', mark(corrected(mark('', ada(0)).csv), ada(2)).csv, 2, 0],
+  ])('with %s', (_, csv, total, warningCount) => {
+    const { totals, warnings } = mark(csv, ada(2))
+    expect([totals.Ada, warnings.length]).toEqual([total, warningCount])
+  })
+
+  test('follows a renamed key, with its corrections and its earlier hand-ins', () => {
+    expect(mark(corrected(once), ada(2), '', { door: 'lock' }).sums).toMatchObject({ labs: ['lock'], students: [{ total: 1.5 }] })
+    expect(mark(twice, ada(0), '', { door: 'lock' }).totals).toEqual({ Ada: 0 })
+  })
+
+  test('warns of a key that was renamed and edited, until the teacher has joined its rows', () => {
+    const again = (csv) => mark(csv, ada(2), 'edited', { door: 'lock' })
+    const both = again(corrected(once))
+    expect([both.totals.Ada, both.warnings.length, again(both.csv).warnings.length]).toEqual([3.5, 2, 1])
+    const joined = again(both.csv.replaceAll(',door,', ',lock,'))
+    expect([joined.totals.Ada, joined.warnings]).toEqual([2, [expect.stringContaining('1.5')]])
+  })
 })
 
 test.each([

@@ -5,9 +5,9 @@
 import { groupBy } from '../../../util/group-by.ts'
 import type { MarkRow } from '../mark-row.ts'
 import type { HandInIdentity } from '../marking-types.ts'
-import { isDecided, markedPointsOf, rowCountOf, type StoredRow, solutionOf } from './stored-row.ts'
+import { isDecided, markedCellOf, type StoredRow, updateMarkedCell } from './stored-row.ts'
 import { numberOf } from './totals.ts'
-import { LAB_COLUMN, LATE_COLUMN, MARKED_COLUMN, markedCell } from './writer.ts'
+import { LAB_COLUMN, LATE_COLUMN } from './writer.ts'
 
 type HandIn = readonly StoredRow[]
 
@@ -49,7 +49,7 @@ export class HandInHistory {
       const mark = markOf(row)
       // A run that gives no points has no result that could overrule the teacher.
       const isLeftToTeacher = mark?.points === null && isDecided(row)
-      return mark?.of === numberOf(row.get('of')) && (isLeftToTeacher || mark.points === markedPointsOf(row))
+      return mark?.of === numberOf(row.get('of')) && (isLeftToTeacher || mark.points === markedCellOf(row).points)
     }
     const isSameAs = (handIn: HandIn): boolean => handIn.length === marks.length && handIn.every(hasSameResult)
     const ofSolution = all.filter((handIn) => handIn.some((row) => solutionOf(row) !== undefined && solutionOf(row) === first.solutionHash))
@@ -63,6 +63,7 @@ export class HandInHistory {
       return null
     }
     const kept = earlier.filter((row) => isDecided(row) && hasSameResult(row))
+    recordReplacement([...latest, ...kept])
     this.#note(
       latest.filter((row) => !kept.includes(row)),
       'no longer count, since the work or its result has changed',
@@ -76,7 +77,7 @@ export class HandInHistory {
     const gone = [...this.#rows].flatMap(([key, [row]]) => {
       return row === undefined || present.has(key) || !labs.includes(row.get(LAB_COLUMN)) ? [] : `${row.student} (${row.get(LAB_COLUMN)})`
     })
-    return gone.length === 0 ? [] : [`this work is no longer among the files, but counts until you delete its rows: ${gone.join(', ')}`]
+    return gone.length === 0 ? [] : [`no file is taken for this work any more, but it counts until you delete its rows: ${gone.join(', ')}`]
   }
 
   /** Returns the latest first. */
@@ -87,12 +88,15 @@ export class HandInHistory {
 
   #count(handIn: HandIn, [latest = []]: readonly HandIn[], { solutionHash, isLate }: Pick<MarkRow, 'solutionHash' | 'isLate'>): void {
     const number = Number(latest[0]?.get('handin')) + Number(handIn !== latest)
-    if (handIn !== latest) this.#note(latest, 'no longer count, since the folder has an earlier hand-in again')
+    if (handIn !== latest) {
+      this.#note(latest, 'no longer count, since the folder has an earlier hand-in again')
+      recordReplacement(latest)
+    }
     for (const row of handIn) {
       row.set('handin', String(number))
       row.set(LATE_COLUMN, isLate === true ? 'yes' : '')
-      if (solutionHash !== undefined)
-        row.set(MARKED_COLUMN, markedCell(solutionHash, markedPointsOf(row), rowCountOf(row) || handIn.length))
+      const rowCount = markedCellOf(row).rowCount || handIn.length
+      if (solutionHash !== undefined) updateMarkedCell(row, { solutionHash, rowCount, replacedPoints: null })
     }
   }
 
@@ -103,6 +107,15 @@ export class HandInHistory {
         text: `your points for ${row.get(LAB_COLUMN)}, ${row.get('block')} (${row.get('points')}) ${what}`,
       })
   }
+}
+
+/** Any other points in these rows are a later correction, which the teacher expects to count. */
+function recordReplacement(rows: readonly StoredRow[]): void {
+  for (const row of rows.filter(isDecided)) updateMarkedCell(row, { replacedPoints: numberOf(row.get('points')) })
+}
+
+function solutionOf(row: StoredRow): string | undefined {
+  return markedCellOf(row).solutionHash
 }
 
 function keyOf(student: string, lab: string): string {

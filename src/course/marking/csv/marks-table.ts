@@ -9,10 +9,11 @@ import { groupHandIns, type HandIn, mergeHandIns } from './hand-ins.ts'
 import { type MarkingReview, reviewTotals, teachersRowWarnings } from './marking-review.ts'
 import { mixtureWarnings } from './mixture-warnings.ts'
 import { CI_SLICE_COLUMN, parseMarksCsv, REQUIRED_COLUMNS } from './reader.ts'
-import { rowCountOf, type StoredRow, solutionOf } from './stored-row.ts'
+import { followRenamedLabs } from './renamed-labs.ts'
+import { markedCellOf, type StoredRow } from './stored-row.ts'
 import { type Identities, identifyStudents, namesakeWarnings } from './student-identity.ts'
 import type { StoredMark } from './totals.ts'
-import { numberOf, totalsOf } from './totals.ts'
+import { totalsOf } from './totals.ts'
 import {
   type CsvDialect,
   extraColumnsOf,
@@ -123,7 +124,7 @@ export class MarksTable {
     const works = this.#existingRows.map((cells) => ({ work: this.#cell(cells, 'work'), open: this.#isUnmarked(cells) }))
     const open = new Set(works.flatMap((one) => (one.open ? [one.work] : [])))
     for (const [work, rows] of groupBy(this.#storedRows(), (row) => row.get('work')))
-      if (rows.some((row) => rowCountOf(row) > rows.length)) open.add(work)
+      if (rows.some((row) => markedCellOf(row).rowCount > rows.length)) open.add(work)
     return new Set(works.flatMap(({ work }) => (work === '' || open.has(work) ? [] : [work])))
   }
 
@@ -148,8 +149,6 @@ export class MarksTable {
         lab: this.#cell(cells, LAB_COLUMN),
         block: this.#cell(cells, 'block'),
         points: this.#cell(cells, 'points'),
-        of: numberOf(this.#cell(cells, 'of')),
-        solution: solutionOf({ get: (column) => this.#cell(cells, column) }),
         isLate: this.#cell(cells, LATE_COLUMN) !== '',
         handIn: this.#isTeachers(cells) ? null : { number: Number(this.#cell(cells, 'handin')), work: this.#cell(cells, 'work') },
       }))
@@ -184,11 +183,13 @@ export class MarksTable {
 
   #beginRun(given: readonly HandInIdentity[], names: readonly StudentName[]): void {
     const present = new Set([...names, ...given].map(({ student }) => student))
+    const ofLabs = followRenamedLabs(this.#storedRows(), given)
     const identities = identifyStudents(this.#storedRows(), given, present)
     // Two names that have become one may each have had a first hand-in.
     if (identities.warnings.length > 0) this.#numberHandIns()
     const handIns = given.map((handIn) => this.#withAlias(handIn, identities))
-    this.#run = { ...identities, handIns, present, earlierMarks: this.marks, history: new HandInHistory(this.#storedRows()) }
+    const warnings = [...ofLabs, ...identities.warnings]
+    this.#run = { ...identities, warnings, handIns, present, earlierMarks: this.marks, history: new HandInHistory(this.#storedRows()) }
     for (const handIn of handIns) this.#run.history.resume(handIn)
   }
 
@@ -203,7 +204,7 @@ export class MarksTable {
     const ofTable = [
       ...namesakeWarnings(totals, present),
       ...teachersRowWarnings(this.#storedRows(), students),
-      ...doubtsAbout(marks, wholeLabs),
+      ...doubtsAbout(this.#storedRows([...this.#rows()]), wholeLabs),
     ]
     return { changes, warnings: [...this.#run.warnings, ...ofTable, ...history.warningsOfGone(handIns, wholeLabs), ...warnings] }
   }
@@ -212,8 +213,7 @@ export class MarksTable {
     return { ...named, student: identities?.aliases.get(named.student) ?? named.student }
   }
 
-  #storedRows(): StoredRow[] {
-    const rows = this.#existingRows
+  #storedRows(rows = this.#existingRows): StoredRow[] {
     return rows.map((cells, at) => ({
       get: (column) => this.#cell(rows[at] ?? [], column),
       set: (column, text) => void rows.splice(at, 1, this.#withCell(rows[at] ?? [], column, text)),

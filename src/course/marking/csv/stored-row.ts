@@ -1,6 +1,6 @@
 /** A row that the table of marks had before this run, and what marking gave it before the teacher saw it. */
 import { numberOf } from './totals.ts'
-import { MARKED_COLUMN, type OwnColumn } from './writer.ts'
+import { MARKED_COLUMN, type MarkedCell, markedCell, NO_VALUE, type OwnColumn } from './writer.ts'
 
 export interface StoredRow {
   get(column: OwnColumn): string
@@ -10,19 +10,17 @@ export interface StoredRow {
   readonly isTeachers: boolean
 }
 
-/** Returns `Fingerprinted.solutionHash`. Rows of 0.6.0 and earlier have none. */
-export function solutionOf(row: Pick<StoredRow, 'get'>): string | undefined {
-  return row.get(MARKED_COLUMN).split(' ')[0] || undefined
+export function markedCellOf(row: StoredRow): Required<MarkedCell> & { readonly rowCount: number } {
+  const [hash, points, rowCount = 0, replaced = ''] = row.get(MARKED_COLUMN).split(' ')
+  return {
+    solutionHash: hash === '' || hash === NO_VALUE ? undefined : hash,
+    points: points === undefined ? earlierPointsOf(row) : numberOf(points),
+    rowCount: Number(rowCount),
+    replacedPoints: numberOf(replaced),
+  }
 }
 
-/** Returns how many rows marking gave to this row's hand-in, or 0 if that was not recorded. */
-export function rowCountOf(row: StoredRow): number {
-  return Number(row.get(MARKED_COLUMN).split(' ')[2] ?? 0)
-}
-
-export function markedPointsOf(row: StoredRow): number | null {
-  const [, stored] = row.get(MARKED_COLUMN).split(' ')
-  if (stored !== undefined) return numberOf(stored)
+function earlierPointsOf(row: StoredRow): number | null {
   if (row.get('result') !== 'same' && row.get('result') !== '') return null
   // Up to 0.6.0, only the points of each seed show them, as in `81: 2`. A lesson has no seed.
   const [, ofSeed] = /^-?\d+: ?(\d+)/.exec(row.get('runs')) ?? []
@@ -32,5 +30,9 @@ export function markedPointsOf(row: StoredRow): number | null {
 
 /** Whether the teacher has written the points. */
 export function isDecided(row: StoredRow): boolean {
-  return !row.isTeachers && row.get('points') !== '' && numberOf(row.get('points')) !== markedPointsOf(row)
+  return !row.isTeachers && row.get('points') !== '' && numberOf(row.get('points')) !== markedCellOf(row).points
+}
+
+export function updateMarkedCell(row: StoredRow, change: Partial<MarkedCell>): void {
+  row.set(MARKED_COLUMN, markedCell({ ...markedCellOf(row), ...change }))
 }

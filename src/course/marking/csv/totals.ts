@@ -9,9 +9,6 @@ export interface StoredMark {
   readonly lab: string
   readonly block: string
   readonly points: string
-  readonly of?: number | null
-  /** See `Fingerprinted.solutionHash`. */
-  readonly solution?: string | undefined
   readonly isLate?: boolean
   /** Null for a row that the teacher has added. It counts beside any hand-in. */
   readonly handIn: { readonly number: number; readonly work: string } | null
@@ -72,7 +69,7 @@ function pointsByLab(own: readonly StoredMark[]): ReadonlyMap<string, number | n
 }
 
 /** Takes the rows of one student and lab. */
-export function countedOf(rows: readonly StoredMark[]): StoredMark[] {
+function countedOf(rows: readonly StoredMark[]): StoredMark[] {
   const latest = Math.max(0, ...rows.map(({ handIn }) => handIn?.number ?? 0))
   return rows.filter(({ handIn }) => handIn === null || handIn.number === latest)
 }

@@ -31,12 +31,25 @@ export const LAB_COLUMN = 'splitbrain_lab'
 export const TITLE_COLUMN = 'splitbrain_title'
 /** Has the student's present name in a row whose `student` is an earlier name. Only a table with such a row has this column. */
 export const STUDENT_COLUMN = 'splitbrain_student'
-/** Has the solution's fingerprint and the points that marking gave, in a form that no spreadsheet converts. */
+/** Has a `MarkedCell`, in a form that no spreadsheet converts. */
 export const MARKED_COLUMN = 'splitbrain_marked'
 export const LATE_COLUMN = 'splitbrain_late'
 
-export function markedCell(solutionHash: string, points: number | null, rowCount = 0): string {
-  return `${solutionHash} ${points ?? 'none'} ${rowCount}`
+/** What marking knew of a row before the teacher saw it. */
+export interface MarkedCell {
+  /** See `Fingerprinted.solutionHash`. Rows of 0.6.0 and earlier have none. */
+  readonly solutionHash?: string | undefined
+  readonly points: number | null
+  /** The number of rows of the hand-in, or 0 if it is not known. */
+  readonly rowCount?: number | undefined
+  /** The teacher's points in this row when a later hand-in replaced it. */
+  readonly replacedPoints?: number | null
+}
+
+export const NO_VALUE = 'none'
+
+export function markedCell({ solutionHash, points, rowCount = 0, replacedPoints }: MarkedCell): string {
+  return [solutionHash ?? NO_VALUE, points ?? NO_VALUE, rowCount, replacedPoints ?? []].flat().join(' ')
 }
 
 /** The columns that marking fills, as opposed to those of the teacher. */
@@ -92,7 +105,7 @@ export function markRowCells(row: MarkRow, columns: readonly string[], excel: bo
     [LAB_COLUMN]: row.lab,
     [TITLE_COLUMN]: row.title,
     [STUDENT_COLUMN]: null,
-    [MARKED_COLUMN]: row.solutionHash === undefined ? null : markedCell(row.solutionHash, row.points, row.rowCount),
+    [MARKED_COLUMN]: row.solutionHash === undefined ? null : markedCell(row),
     [LATE_COLUMN]: row.isLate === true ? 'yes' : null,
   }
   return columns.map((name) => {

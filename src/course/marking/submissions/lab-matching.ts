@@ -4,6 +4,7 @@ import { readMarkdown } from '../../../lab/language/lab-file/lab-file-splitter.t
 import { findFrontMatter, splitLines } from '../../../util/markdown/front-matter.ts'
 import type { AssignmentKey } from '../assignment-keys.ts'
 import { todoFences } from '../exercise-block-finder.ts'
+import { sanitiseLine } from '../mark-row.ts'
 import { normaliseProse } from './autocorrect-repair.ts'
 import { type ClassWork, distributeWork } from './class-work.ts'
 import type { SubmissionFile } from './file-discovery.ts'
@@ -16,6 +17,8 @@ interface LabMatch {
   readonly fits: ReadonlyMap<AssignmentKey, number>
   /** The names of those keys, and of other labs that the file is work for. */
   readonly labs: readonly string[]
+  /** The names in its links to runs of labs that have no key. */
+  readonly otherLessons: readonly string[]
 }
 
 /** The number of filled todos is added, so the steps are wide. */
@@ -35,9 +38,26 @@ export function sortClassWork(
     ...groupByStudent(files, { given, downloadNames: keys.map(downloadNameOf), labsOf }),
     ...links.map((link) => ({ name: link.student, files: [link], folders: [] })),
   ]
-  return distributeWork(
+  const work = distributeWork(
     students,
     keys.map((key) => ({ name: key.name, fitOf: (file) => matches.get(file)?.fits.get(key) ?? 0 })),
+  )
+  const ofLinks = students.flatMap(({ files: own }) =>
+    unmatchedLinkWarnings(
+      own.flatMap((file) => matches.get(file) ?? []),
+      keys,
+    ),
+  )
+  return { ...work, warnings: [...work.warnings, ...new Set(ofLinks)] }
+}
+
+/** Takes the files of one student. If a lab is missing, a link that is passed over may have the earlier name of its key. */
+function unmatchedLinkWarnings(matches: readonly LabMatch[], keys: readonly AssignmentKey[]): string[] {
+  const missing = keys.filter((key) => !matches.some(({ fits }) => fits.has(key)))
+  // A file that fits no key has a warning or rows of its own.
+  const lessons = matches.flatMap(({ fits, otherLessons }) => (fits.size === 0 || missing.length === 0 ? [] : otherLessons))
+  return lessons.map(
+    (lesson) => `links to ${sanitiseLine(lesson)} were not marked, since no answer key has that name. If you have renamed it, undo that`,
   )
 }
 
@@ -51,12 +71,13 @@ function matchLabs(
     const text = file.content.ok ? file.content.text : ''
     const fits = new Map<AssignmentKey, number>()
     const otherLabs: string[] = []
+    const otherLessons: string[] = []
     const add = (key: AssignmentKey, fit: number): unknown => fits.set(key, Math.max(fit, fits.get(key) ?? 0))
     for (const link of findLinks(text).filter((one) => !inHandouts.includes(one))) {
       const lesson = lessonOfLink(link) ?? ''
       const key = keys.find((one) => linkNamesOf(one).includes(lesson))
       if (key !== undefined) add(key, hasRun(link) ? FIT.work : FIT.withoutWork)
-      else if (hasRun(link)) otherLabs.push(`link ${lesson}`)
+      else if (hasRun(link)) otherLessons.push(lesson)
     }
     const named = keys.find((key) => downloadNameOf(key) === plainStemOf(file))
     const todos = todoFences(text).map(({ id }) => id)
@@ -72,7 +93,8 @@ function matchLabs(
       else add(key, filled === 0 ? FIT.withoutWork : filled + (key === titled ? FIT.work : FIT.likelyWork))
     }
     if (named !== undefined && fits.size === 0) add(named, FIT.withoutWork)
-    return { fits, labs: [...new Set([...[...fits.keys()].map(({ name }) => name), ...otherLabs])] }
+    const labs = [...[...fits.keys()].map(({ name }) => name), ...otherLessons.map((lesson) => `link ${lesson}`), ...otherLabs]
+    return { fits, labs: [...new Set(labs)], otherLessons: otherLessons.filter((lesson) => lesson !== '') }
   }
   return new Map(files.map((file) => [file, matchOf(file)]))
 }

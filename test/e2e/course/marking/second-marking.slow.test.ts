@@ -1,5 +1,5 @@
 /** Continues tables of 0.6.0 that have a teacher's points, after the student has added a link for another lab. */
-import { cpSync, readFileSync, writeFileSync } from 'node:fs'
+import { cpSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { freshFolder } from '../../built-cli-runner.ts'
@@ -38,4 +38,11 @@ test('a deleted row is marked again', async () => {
   const table = join(root, 'new.csv')
   writeFileSync(table, readFileSync(table, 'utf8').replace(/^Ada Lee_1,attack,.*\r?\n/m, ''))
   expect(await totals()).toMatch(/^Ada Lee_1,3,/m)
+})
+
+test('a link whose key was renamed gets a warning', async () => {
+  const root = copyOfFixtures()
+  renameSync(join(root, 'keys/gate.md'), join(root, 'keys/second.md'))
+  const { stderr } = await cli(root, 'mark correction/class --key keys --csv -')
+  expect(stderr).toMatch(/^warning: .*\bgate\b/m)
 })

@@ -1,0 +1,26 @@
+/** Follows an answer key that the teacher has renamed, since both names would otherwise count as labs. */
+import type { HandInIdentity } from '../marking-types.ts'
+import type { StoredRow } from './stored-row.ts'
+import { LAB_COLUMN } from './writer.ts'
+
+/** Gives the rows their lab's new name, and returns the warnings. The value of `work` depends on the key's text, so it proves a renaming. */
+export function followRenamedLabs(rows: readonly StoredRow[], handIns: readonly HandInIdentity[]): string[] {
+  const marked = rows.filter((row) => !row.isTeachers && row.get(LAB_COLUMN) !== '')
+  const stored = new Set(marked.map((row) => row.get(LAB_COLUMN)))
+  const assigned = new Set(handIns.map(({ lab }) => lab))
+  const newLabOfWork = new Map(handIns.flatMap(({ work, lab }) => (stored.has(lab) ? [] : [[work, lab] as const])))
+  const ofOtherLabs = marked.filter((row) => !assigned.has(row.get(LAB_COLUMN)))
+  const newNames = new Map<string, string>()
+  for (const row of ofOtherLabs) {
+    const name = newLabOfWork.get(row.get('work'))
+    if (name !== undefined) newNames.set(row.get(LAB_COLUMN), name)
+  }
+  for (const row of rows) row.set(LAB_COLUMN, newNames.get(row.get(LAB_COLUMN)) ?? row.get(LAB_COLUMN))
+
+  const renamed = [...newNames].map(([old, name]) => `the table had "${old}" for the lab ${name}, and now has that name`)
+  const added = [...assigned].filter((lab) => !stored.has(lab) && ![...newNames.values()].includes(lab))
+  const left = [...stored].filter((lab) => !assigned.has(lab) && !newNames.has(lab))
+  if (added.length === 0 || left.length === 0) return renamed
+  const advice = `If you have renamed a key, give its earlier rows the new name in ${LAB_COLUMN}`
+  return [...renamed, `the totals count ${left.join(', ')} beside ${added.join(', ')}. ${advice}`]
+}
