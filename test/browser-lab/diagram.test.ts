@@ -157,6 +157,7 @@ it('puts the sides of a partition apart, with their clients at the edges', () =>
   const log = logOf({ kind: 'fault', text: '', sides: [['n3'], ['n1', 'n2']] }, send(0, 'c1', 'n1'), send(1, 'c2', 'n3'))
   expect(columnsOf(log, ['n1', 'n2', 'n3'])).toEqual(['c2', 'n3', 'n1', 'n2', 'c1'])
   expect(columnsOf(log.slice(1), ['n1', 'n2', 'n3'])).toEqual(['c1', 'c2', 'n1', 'n2', 'n3'])
+  expect(columnsOf([], ['n1', 'n2', 'n3', 'n4', 'n5', 'n6'])).toHaveLength(6)
 })
 
 it('lets a lesson begin a diagram, continue it and leave it', () => {

@@ -5,13 +5,16 @@ import type { RunEvent } from './run-event.ts'
 
 /** In a larger cluster, a node that does nothing gets no column. */
 const MAX_IDLE_NODES = 5
+/** While nothing has happened, more of them do, since the diagram would be blank. */
+const MAX_NODES_AT_START = 9
 
 /** The sides of the first network fault stand apart, with their clients at the edges. Without a fault, all clients stand on the left. */
 export function columnsOf(events: readonly RunEvent[], cluster: readonly EndpointId[]): readonly EndpointId[] {
   const sends = events.filter((event) => event.kind === 'send')
   const nodes = cluster.filter(isNode)
   const active = [...events.flatMap((event) => ('process' in event ? event.process : [])), ...sends.map(({ to }) => to)]
-  const ids = [...new Set([...active, ...(nodes.length > MAX_IDLE_NODES ? [] : nodes)])].sort(compareIds)
+  const idle = nodes.length > (active.length === 0 ? MAX_NODES_AT_START : MAX_IDLE_NODES) ? [] : nodes
+  const ids = [...new Set([...active, ...idle])].sort(compareIds)
   const allSides = events.map((event) => ('sides' in event ? (event.sides ?? []) : []))
   const [left = ids] = allSides.find((sides) => sides.filter((side) => side.some(isNode)).length > 1) ?? []
   const named = allSides.flat(2)
