@@ -82,7 +82,7 @@ function repeatSection({ recording, lab, labText }: BugReportInput, attached: Re
   return [
     '## How to repeat it',
     ...howTo,
-    'In the lab, `n1` is a node and `c1` a client. `as=` names the client that sends a request, and `via=` the node that it asks. A `*` accepts any answer; the checks at the end decide.',
+    'In the lab, `n1` is a node, `c1` a client, `l1` a client of the `load`, and `rest` the other nodes. `as=` names the client that sends a request, and `via=` the node that it asks. A `*` accepts any answer; the checks at the end decide.',
     `A run takes about ${Math.ceil(lab.result.ms / 1000)} s, and exits with 1 if it finds a failure. Compare that with the one above. It exits with 3 if a program is missing.`,
     block([(attached?.labText ?? labText).trimEnd()], mask, 'markdown'),
     ...(recording.reproduce === null

@@ -7,8 +7,10 @@ const WITHOUT_BUG: Readonly<Record<number, string>> = { [exit.passed]: 'passes',
 
 export function trialRows({ failing, simulated, real, exitCodeWithoutBug }: TriedLab): (readonly [name: string, text: string])[] {
   const rows: [string, string][] = []
-  if (failing.replays[0].conditions.isSimulated) rows.push(['simulated', shareOf(simulated, 'timing')])
-  rows.push(['real', shareOf(real, 'run')])
+  const { isSimulated } = failing.replays[0].conditions
+  if (isSimulated) rows.push(['simulated', shareOf(simulated, 'timing')])
+  const onlyEarlier = !isSimulated && real?.failed === 0 ? ', but failed in an earlier one, during the shrinking' : ''
+  rows.push(['real', shareOf(real, 'run') + onlyEarlier])
   if (failing.script.settings.bug !== undefined) rows.push(['bug=none', withoutBug(exitCodeWithoutBug)])
   return rows
 }
