@@ -121,7 +121,10 @@ describe.each([
     expect(err.match(/splitbrain_\w+/g)).toEqual(['splitbrain_version', 'splitbrain_simulated'])
     expect([code, out]).toEqual([0, expect.stringContaining('simulated')])
     const table = read(dir, 'marks.csv')
-    expect(table.split('\r\n').slice(0, 2)).toEqual([`${head},splitbrain_simulated,splitbrain_lab,splitbrain_title`, `${earlier},,,`])
+    expect(table.split('\r\n').slice(0, 2)).toEqual([
+      `${head},splitbrain_simulated,splitbrain_lab,splitbrain_title,splitbrain_marked`,
+      `${earlier},,,,`,
+    ])
     expect(csvParse(table)[1]).toMatchObject({ student: 'ada', points: '0', note: '', splitbrain_simulated: 'yes' })
   })
 
