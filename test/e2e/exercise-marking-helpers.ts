@@ -14,7 +14,7 @@ export async function markExercise({ key, solutions }: Exercise, of: readonly So
   expect(ran).toMatchObject({ code: 0, err: '' })
   const [head, ...rows] = readFileSync(join(ran.dir, 'marks.csv'), 'utf8').trimEnd().split('\r\n')
   expect(head).toBe(
-    'student,block,points,of,failed,prediction,seed,result,runs,work,handin,splitbrain_version,splitbrain_lab,splitbrain_title',
+    'student,block,points,of,failed,prediction,seed,result,runs,work,handin,splitbrain_version,splitbrain_lab,splitbrain_title,splitbrain_marked',
   )
   const marks = rows.map((row) => row.split(','))
   expect(of.map((name) => marks.filter(([student]) => student === name).length)).toEqual(of.map(() => marks.length / of.length))
