@@ -32,7 +32,16 @@ const READ_ONLY = [
   'maelstrom test --ssh-private-key',
 ]
 /** Their help mentions a file or a folder, but their value is none. */
-const NO_PATH = ['run --app', 'mark --seed-from', 'sim --nodes', 'sim --stage', 'debug --nodes', 'play --mode']
+const NO_PATH = [
+  'chaos --actions',
+  'mark --totals-for',
+  'run --app',
+  'mark --seed-from',
+  'sim --nodes',
+  'sim --stage',
+  'debug --nodes',
+  'play --mode',
+]
 
 function undeclaredFlags(all: readonly Command[]): string[] {
   return all.flatMap((command) => {
