@@ -217,6 +217,10 @@ it.each([
   expect(text).not.toMatch(/n1 fires the timer tick:\s+\S+ticks: \d → \d; sends reserve/)
 })
 
+it('shows what a timer has deleted in the step of a late message', async () => {
+  expect(checkedSummary(await load('sweep-bars')).lines.join(' ')).toMatch(/timer sweep[^*]*barred → absent/)
+})
+
 it('keeps the part in which two long values differ', () => {
   const start = 'a '.repeat(60)
   expect(changeText({ path: 'disk.log', before: `${start}old`, after: `${start}new` })).toMatch(/old.* → .*new/)
