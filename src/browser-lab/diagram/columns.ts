@@ -5,7 +5,7 @@ import type { RunEvent } from './run-event.ts'
 
 /** In a larger cluster, a node that does nothing gets no column. */
 const MAX_IDLE_NODES = 5
-/** While nothing has happened, more of them do, since the diagram would be blank. */
+/** Before the first event, each node of a cluster up to this size gets a column, since the diagram would otherwise be blank. */
 const MAX_NODES_AT_START = 9
 
 /** The sides of the first network fault stand apart, with their clients at the edges. Without a fault, all clients stand on the left. */

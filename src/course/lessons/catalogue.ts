@@ -148,7 +148,7 @@ async function checkServersOf(source: LabSource): Promise<void> {
   await checkServersInstalled(runOptionsForLab({ source, labRun }, { seed: null, patience: 1 }))
 }
 
-/** The first line of a lesson's row has that lesson, for a menu. */
+/** A line of the output of `learn`. The first line of each lesson carries that lesson, so that the menu can select it. */
 export type ListingLine = string | { readonly text: string; readonly lesson: LessonInfo }
 
 export function textsOf(lines: readonly ListingLine[]): string[] {

@@ -103,7 +103,7 @@ function weightOf(change: StateChange, step: Step, conflict: Conflict): number {
   if (restamps(change, step, conflict)) return 9
   if (decreases(change)) return 6
   if (switches(change)) return isDurable(path) ? 5 : 4
-  // A process that deletes a stored mark, such as a tombstone, afterwards acts as if it had never had it.
+  // Deleting a durable text, such as a tombstone or a fence, often lets a late message take effect.
   if (isDurable(path) && after === undefined && typeof before === 'string') return 7
   // A process that only remembers the request which it has just received tells nothing new.
   const isRemembered = isClient(step.message?.from ?? '') && path.startsWith('memory.') && before === undefined && step.sent.length > 0

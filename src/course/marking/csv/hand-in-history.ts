@@ -109,7 +109,7 @@ export class HandInHistory {
   }
 }
 
-/** Any other points in these rows are a later correction, which the teacher expects to count. */
+/** Records the teacher's points in rows that stop counting, so that a later correction of such a row gets a warning. */
 function recordReplacement(rows: readonly StoredRow[]): void {
   for (const row of rows.filter(isDecided)) updateMarkedCell(row, { replacedPoints: numberOf(row.get('points')) })
 }

@@ -35,7 +35,7 @@ export const STUDENT_COLUMN = 'splitbrain_student'
 export const MARKED_COLUMN = 'splitbrain_marked'
 export const LATE_COLUMN = 'splitbrain_late'
 
-/** What marking knew of a row before the teacher saw it. */
+/** What marking records of a row, so that a later run can recognise the teacher's edits. */
 export interface MarkedCell {
   /** See `Fingerprinted.solutionHash`. Rows of 0.6.0 and earlier have none. */
   readonly solutionHash?: string | undefined
