@@ -56,11 +56,10 @@ export function detailsOf({ step, reasons }: RankedStep, conflict: Conflict): De
   return [...(byCause.get(undefined) ?? []), ...[...byCause].flatMap(([cause, own]) => (cause === undefined ? [] : own))]
 }
 
-/** Returns the `cause` of a detail that the last matching handler made. A message to oneself counts as a part of the handler before it. */
-function causeOf({ parts = [], process }: Step, made: (part: StepPart) => boolean): string | undefined {
-  const upToMaker = parts.slice(0, parts.findLastIndex(made) + 1)
-  const origin = upToMaker.findLast(({ isNamed, cause }) => isNamed || !cause?.endsWith(` from ${process}`))
-  return origin?.isNamed ? undefined : origin?.cause?.replace(/ [{<].*[}>]/, '')
+/** Returns the `cause` of a detail that the last matching handler made. */
+function causeOf({ parts = [] }: Step, made: (part: StepPart) => boolean): string | undefined {
+  const maker = parts.findLast(made)
+  return maker?.isNamed ? undefined : maker?.cause?.replace(/ [{<].*[}>]/, '')
 }
 
 function eventsOf({ number, process }: Step, conflict: Conflict): Detail[] {

@@ -179,6 +179,14 @@ describe('a summary', () => {
     expect(details.filter(({ cause }) => cause === undefined).map(({ text }) => text)).toContain('count: 1 → 2')
   })
 
+  it('keeps a change under the handler of a message to oneself', async () => {
+    const role = `p.role({ memory: { count: 0, accepted: null } }, {
+      request(me, op) { me.memory.count++; me.send(me.id, { type: 'accept', value: op.value }); me.ok(op, null) },
+      accept(me, { value }) { me.memory.accepted = value } })`
+    const { lines } = checkedSummary(await oneNode(role, 'always: { good: (w) => w.all(node)[0].memory.accepted !== "bad" }', ['bad']))
+    expect(lines.join(' ').replace(/ +/g, ' ')).toMatch(/count: 0 → 1;.* receives accept from n1: accepted: null → bad/)
+  })
+
   it('marks only the message that left before its write was synced', async () => {
     const failing = await load('unsynced-pre-accept')
     expect(
