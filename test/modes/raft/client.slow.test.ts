@@ -54,6 +54,16 @@ describe('a client without a leader', () => {
     // longer.
     expect(waits[14]).toBeLessThan(15_000)
   })
+
+  test.each([10, 50, 100])('leaves a dead leader although each operation ends after %d ms, before its attempt times out', (timeoutMs) => {
+    const cluster = new RaftTestCluster({ nodes: 3 })
+    const old = cluster.elect()
+    cluster.call('c1', 'put', 'k', 'before')
+    cluster.kill(old)
+    const read = () => cluster.await(cluster.invoke('c1', 'get', 'k', null, { timeoutMs })).outcome
+    const outcomes = Array.from({ length: 3_000 / timeoutMs }, read)
+    expect([outcomes[0], outcomes.at(-1)]).toEqual(['info', 'ok'])
+  })
 })
 
 describe('a session', () => {

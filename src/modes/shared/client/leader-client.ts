@@ -42,6 +42,8 @@ export class LeaderClient extends DisklessMachine {
   private session: { readonly id: number; serial: number } | null = null
   private attempts = 0
   private requests = 0
+  /** The total length of the latest operations that ended before their first attempt timed out. Any message resets it. */
+  private silenceUs = 0
   /** Prefix of every request id, so that replies to an earlier incarnation of this client are ignored. */
   private requestPrefix = ''
 
@@ -133,12 +135,20 @@ export class LeaderClient extends DisklessMachine {
         this.pending = this.begin(next)
       }
       const { pending } = this
-      if (this.nowUs >= pending.deadlineUs) this.complete(pending.timeoutResult((node) => this.router.canReach(node)))
+      if (this.nowUs >= pending.deadlineUs) this.timeOut(pending)
       else if (this.nowUs >= pending.retryUs) {
         this.sendAttempt(pending)
         return
       } else return
     }
+  }
+
+  /** Operations that are shorter than an attempt's timeout add up to one, or the client would never leave a dead leader. */
+  private timeOut(pending: PendingOperation): void {
+    const { target, waiting, timeouts, operation } = pending
+    this.silenceUs = waiting && timeouts === 0 ? this.silenceUs + operation.timeoutUs : 0
+    if (target !== null && this.silenceUs > this.profile.failoverUs[1]) this.router.recordTimeout(target)
+    this.complete(pending.timeoutResult((node) => this.router.canReach(node)))
   }
 
   private begin(operation: Operation): PendingOperation {
@@ -231,6 +241,7 @@ export class LeaderClient extends DisklessMachine {
     const message = parseNodeReply(raw)
     const { pending } = this
     if (message === null) return
+    this.silenceUs = 0
     if (message.type === 'reply' || message.type === 'refusal')
       this.incarnations.set(from, Math.max(message.life, this.incarnations.get(from) ?? 0))
     if (pending === null) return
