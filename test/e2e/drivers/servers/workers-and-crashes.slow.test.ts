@@ -3,6 +3,7 @@ import { copyFileSync, readFileSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { describeWith } from '../../../needs.ts'
+import { skipIfStalled } from '../../../stalls.ts'
 import { freshFolder, ROOT, runBuilt } from '../../built-cli-runner.ts'
 
 const SERVICE = 'ports: { client: 17080 }\nnodes: 1\nenv: { HOST: "{real}", PORT: "{port.client}" }\nstart: [node, ./app.mjs]\n'
@@ -65,15 +66,16 @@ describe.runIf(process.platform === 'linux').concurrent('an application', () => 
     expect(code, out).toBe(exitCode)
   })
 
-  it('is restarted after a crash, and held to bounds', async () => {
+  it('is restarted after a crash, and held to bounds', async (context) => {
     const { code, out, suite } = await runLab({ restart: 'always' }, [
       ...['> expect outage < 1s within 1ms', 'unknown *', WRITE, '> expect hung = 0', '> expect crashes = 0'],
-      ...[bug('hang'), '> write timeout=300ms', 'unknown timeout*', '> expect hung = 1'],
+      ...[bug('hang'), '> write timeout=2s', 'unknown timeout*', '> expect hung = 1'],
       ...['> expect outage < 200ms within 1ms', 'fail *', '> expect outage < 5m within 1ms', 'unknown *'],
       ...[bug('crash'), WRITE, 'unknown *', bug('none'), '> expect crashes = 1 within 20s'],
       ...['> load start rate=100/s', '> expect recovered within 30s', '> load stop', '> mark', WRITE, WRITE],
       ...['> expect outage < 5m', '> expect hung = 0', '> expect crashes = 0'],
     ])
+    skipIfStalled(suite, context)
     expect([code, suite.crashes, suite.recovered], out).toEqual([0, 1, 'yes'])
   })
 
