@@ -87,6 +87,8 @@ describeInChromium('coming back to the page', (visit) => {
     await takeLesson(page)
     expect((await storedProgress(page, 'mine'))?.finishedAt).toEqual(expect.any(String))
     await sessionAfter(page, "splitbrain.openLesson('mine')")
+    expect(await keysOf(page)).toEqual(['first'])
+    await sessionAfter(page, 'splitbrain.startAgain()')
     expect(await keysOf(page)).toEqual([])
   })
 
