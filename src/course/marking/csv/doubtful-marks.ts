@@ -1,7 +1,7 @@
 /** Warns of points in the table that may count although the teacher did not mean them to, or the other way round. */
 import { groupBy } from '../../../util/group-by.ts'
 import { isDecided, markedCellOf, type StoredRow } from './stored-row.ts'
-import { numberOf } from './totals.ts'
+import { countedRows, numberOf } from './totals.ts'
 import { LAB_COLUMN } from './writer.ts'
 
 /** `assigned` are the labs of this run. */
@@ -9,15 +9,11 @@ export function doubtsAbout(rows: readonly StoredRow[], assigned: readonly strin
   const ofLabs = rows.filter((row) => row.get(LAB_COLUMN) !== '')
   const doubts = [...groupBy(ofLabs, ({ student }) => student).values()].flatMap((own) => {
     const marked = own.filter(({ isTeachers }) => !isTeachers)
-    const counted = [...groupBy(marked, (row) => row.get(LAB_COLUMN)).values()].flatMap(latestHandIn)
+    const byLab = groupBy(marked, (row) => row.get(LAB_COLUMN))
+    const counted = [...byLab.values()].flatMap((ofLab) => countedRows(ofLab, (row) => Number(row.get('handin'))))
     return own.flatMap((row) => doubtAbout(row, counted, assigned) ?? [])
   })
   return [...new Set(doubts)]
-}
-
-function latestHandIn(rows: readonly StoredRow[]): StoredRow[] {
-  const latest = Math.max(...rows.map((row) => Number(row.get('handin'))))
-  return rows.filter((row) => Number(row.get('handin')) === latest)
 }
 
 /** `counted` are the marked rows that count for the row's student. */

@@ -68,10 +68,14 @@ function pointsByLab(own: readonly StoredMark[]): ReadonlyMap<string, number | n
   return byLab.set('', isOneHandIn && isOtherLab ? latestPointsOf(unnamed) : null)
 }
 
-/** Takes the rows of one student and lab. */
+/** Returns those rows of one student and lab that count: the rows of the latest hand-in, and those without a hand-in. */
+export function countedRows<Row>(rows: readonly Row[], handInOf: (row: Row) => number | undefined): Row[] {
+  const latest = Math.max(0, ...rows.map((row) => handInOf(row) ?? 0))
+  return rows.filter((row) => (handInOf(row) ?? latest) === latest)
+}
+
 function countedOf(rows: readonly StoredMark[]): StoredMark[] {
-  const latest = Math.max(0, ...rows.map(({ handIn }) => handIn?.number ?? 0))
-  return rows.filter(({ handIn }) => handIn === null || handIn.number === latest)
+  return countedRows(rows, ({ handIn }) => handIn?.number)
 }
 
 function latestPointsOf(rows: readonly StoredMark[]): number | null {
