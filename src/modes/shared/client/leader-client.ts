@@ -42,7 +42,7 @@ export class LeaderClient extends DisklessMachine {
   private session: { readonly id: number; serial: number } | null = null
   private attempts = 0
   private requests = 0
-  /** The total length of the latest operations that ended before their first attempt timed out. Any message resets it. */
+  /** The total wait of the latest attempts whose operations ended before any attempt timed out. Any message resets it. */
   private silenceUs = 0
   /** Prefix of every request id, so that replies to an earlier incarnation of this client are ignored. */
   private requestPrefix = ''
@@ -145,8 +145,8 @@ export class LeaderClient extends DisklessMachine {
 
   /** Operations that are shorter than an attempt's timeout add up to one, or the client would never leave a dead leader. */
   private timeOut(pending: PendingOperation): void {
-    const { target, waiting, timeouts, operation } = pending
-    this.silenceUs = waiting && timeouts === 0 ? this.silenceUs + operation.timeoutUs : 0
+    const { target, waiting, timeouts, attempt } = pending
+    this.silenceUs = waiting && timeouts === 0 ? this.silenceUs + this.latency.elapsedUs(attempt, this.nowUs) : 0
     if (target !== null && this.silenceUs > this.profile.failoverUs[1]) this.router.recordTimeout(target)
     this.complete(pending.timeoutResult((node) => this.router.canReach(node)))
   }
