@@ -53,13 +53,13 @@ describe.runIf(process.platform === 'linux')('the client of a service file', () 
     expect(violationsIn(out)).toEqual([
       { check: 'locks', witness: ['c1 lock door', 'c2 lock door'] },
       { check: 'locks', witness: ['c2 lock door', 'c1 put a'] },
-      { check: 'queue', witness: ['c0 take jobs', 'c0 take jobs'] },
+      { check: 'queue', witness: ['c0 push jobs', 'c0 take jobs', 'c0 take jobs'] },
       { check: 'serializable', witness: expect.arrayContaining([expect.stringMatching(/^l\d/)]) },
     ])
   })
 
   it('finds a lost job with the final read', async () => {
     const out = await run('lost-job', ...TWO_TAKES, 'check queue')
-    expect(violationsIn(out)).toEqual([{ check: 'queue', witness: ['c90 queue jobs'] }])
+    expect(violationsIn(out)).toEqual([{ check: 'queue', witness: ['c0 push jobs', 'c0 take jobs', 'c90 queue jobs'] }])
   })
 })
