@@ -257,7 +257,7 @@ export class HealthMonitor {
     if (error === null && endMs - startMs >= PROBE_TIMEOUT_MS && endMs - startMs < defaultTimeoutMs) this.#slowSuccess = operation
     const declared = this.#options.mode.commands?.find(({ name }) => name === f)
     this.#operations.add(declared?.kind === 'operation' ? { ...judged, isReadOnly: declared.readOnly === true } : judged)
-    this.#limitEvidence.addOperation(judged)
+    this.#limitEvidence.addOperation(judged, defaultTimeoutMs)
   }
 
   /** Call when a server that was not paused has stalled for `ms` of lab time. */

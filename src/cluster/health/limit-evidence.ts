@@ -3,7 +3,6 @@
  * than the probe's is only an assumption.
  */
 import type { HealthState } from '../../protocol/mode.ts'
-import { DEFAULT_OPERATION_TIMEOUT_MS } from '../../protocol/time.ts'
 import type { HealthLimit } from './client-outlook.ts'
 import { isWorse, type ObservedHealth } from './health-rules.ts'
 import { type FinishedOperation, isUnserved } from './operation-evidence.ts'
@@ -31,10 +30,10 @@ export class LimitEvidence {
     return this.#assumptions
   }
 
-  addOperation(operation: FinishedOperation): void {
+  addOperation(operation: FinishedOperation, defaultTimeoutMs: number): void {
     const { error, startMs, endMs } = operation
-    // With the default timeout, a success that took this long would have been a failure.
-    const isLate = error === null && endMs - startMs >= DEFAULT_OPERATION_TIMEOUT_MS
+    // With its default timeout, a success that took this long would have been a failure.
+    const isLate = error === null && endMs - startMs >= defaultTimeoutMs
     if (this.#limit === null || !(isUnserved(operation) || isLate)) return
     this.#isConfirmed = true
     for (const assumption of this.#unconfirmed.splice(0)) assumption.isConfirmed = true

@@ -22,9 +22,16 @@ test.each([
   ['a very short timeout', { ...PUT, timeoutMs: 1, endMs: 1 }, false],
 ])('%s confirms the limit or not', (_, operation, confirms) => {
   const evidence = underLimit()
-  evidence.addOperation(operation)
+  evidence.addOperation(operation, 3_000)
   expect(evidence.update(LIMIT, SEEN)?.why).toBe(confirms ? LIMIT.why : LIMIT.unconfirmedWhy)
   expect(confirmations(evidence)).toEqual([confirms])
+})
+
+test('a slow success within a longer default timeout confirms nothing', () => {
+  const evidence = underLimit()
+  evidence.addOperation({ ...PUT, f: 'pay', error: null, timeoutMs: 30_000, endMs: 4_000 }, 30_000)
+  expect(evidence.update(LIMIT, SEEN)?.why).toBe(LIMIT.unconfirmedWhy)
+  expect(confirmations(evidence)).toEqual([false])
 })
 
 test('the probe confirms the limit only by a state that is as bad', () => {
@@ -39,7 +46,7 @@ test('a failure confirms neither an earlier nor a later limit', () => {
   const evidence = underLimit()
   evidence.update(null, SEEN)
   evidence.update(LIMIT, SEEN)
-  evidence.addOperation(PUT)
+  evidence.addOperation(PUT, 3_000)
   evidence.update(null, SEEN)
   evidence.update(LIMIT, SEEN)
   expect(confirmations(evidence)).toEqual([false, true, false])
