@@ -22,6 +22,8 @@ export interface ProbedHealth extends ObservedHealth {
   readonly silent?: readonly EndpointId[]
   /** What the probe adds to the name of a failure. */
   readonly note?: string | undefined
+  /** Whether `why` is only what the processes report of themselves, while the probe of the whole service is answered. */
+  readonly isSelfReport?: boolean
 }
 
 export interface HealthSources {
@@ -39,6 +41,8 @@ export function judgeHealth({ failure, clients, readsSucceed, probe, previous }:
   if (clients?.state === 'unhealthy' && readsSucceed) return clients
   if (failure !== null && probe.silent?.every((id) => failure.ids.includes(id)))
     return worseOf({ state: 'degraded', why: failure.why }, clients)
+  // A report such as "5 chunks with too few replicas" would hide that the clients' requests fail.
+  if (probe.isSelfReport === true && clients?.state === 'degraded') return { state: 'degraded', why: `${probe.why}; ${clients.why}` }
   const doubt = previous === 'healthy' ? undefined : probe.doubt
   // That the probe is answered would be a misleading reason while the clients' requests fail.
   const seen = probe.note === undefined ? undefined : (clients?.why ?? probe.note)

@@ -99,7 +99,7 @@ export function classifyService({ areAllNodesDown, isServed, isProven, awaitsHel
     const why = refusal === null ? `no answer to the probe in ${ANSWER_WINDOW_MS / 1000} s` : `the probe fails with ${refusal}`
     return { state: 'unhealthy', why }
   }
-  if (concern.kind === 'degraded') return { state: 'degraded', why: concern.why }
+  if (concern.kind === 'degraded') return { state: 'degraded', why: concern.why, isSelfReport: true }
   if (!isProven) return { state: 'healthy', why: 'all processes are up', doubt: 'no answer to the probe yet' }
   const note = isServed === null ? 'there is no probe' : 'the probe is answered'
   return { state: 'healthy', why: `all processes are up; ${note}`, note }

@@ -23,6 +23,12 @@ test("beside a known failure, the clients' failures are the reason, and not that
   expect([null, { state: 'degraded', why: 'clients' }].map(whyWith)).toEqual(['answered', 'clients'])
 })
 
+test("a report of the processes does not hide the clients' failures", () => {
+  const probe = { state: 'degraded', why: 'report', isSelfReport: true }
+  const whyWith = (clients) => judgeHealth({ ...CALM, probe, clients }).why
+  expect([null, { state: 'degraded', why: 'clients' }].map(whyWith)).toEqual(['report', 'report; clients'])
+})
+
 test('a doubt delays the return to healthy, but does not end it', () => {
   const probe = { ...CALM.probe, doubt: 'doubt' }
   expect(STATES.map((previous) => judgeHealth({ ...CALM, probe, previous }).state)).toEqual(['healthy', 'degraded', 'degraded'])
