@@ -124,6 +124,13 @@ const FOUND: Readonly<Record<string, Partial<LabPlan>>> = {
     settings: { silence: '4s' },
     lastingFaults: ['link n1 | rest loss=100%'],
   },
+  'the master reports missing replicas while all appends fail': {
+    mode: 'gfs',
+    seed: 83744,
+    longTimeouts: { silence: '4s' },
+    lastingFaults: ['link all | all loss=100%', 'kill n3'],
+  },
+  'creating a file that exists needs no disk': { mode: 'nfs', nodes: 1, lastingFaults: ['disk n1 full'] },
 }
 
 test('the causes of earlier findings are gone', { tags: 'deep' }, async () => {

@@ -93,10 +93,10 @@ function writeStepsAndFaults({ mustSucceed, attempt, recover }: Script, plan: La
   if (!isCore) for (const number of OLD_CLIENTS) attempt(`${write(number)} as=c${number}`)
   let client = FIRST_VIA_CLIENT
   const ask = (request: string): number => attempt(`${request} as=c${client++} &`)
+  // Each round has its own names, since a repeated request, such as `create` in NFS, may need no disk.
+  const writesOfOldClients = (round: number): string[] => OLD_CLIENTS.map((number) => `${write(100 * round + number)} as=c${number} &`)
   // A full or failing disk halts its node only at a write, so the cluster has not settled before each node has had one.
-  const writes = isCore
-    ? members.map((id, index) => `put w${index} 1 via=${id} as=c${index + 3} timeout=500ms &`)
-    : OLD_CLIENTS.map((number) => `${write(number)} as=c${number} &`)
+  const writes = isCore ? members.map((id, index) => `put w${index} 1 via=${id} as=c${index + 3} timeout=500ms &`) : writesOfOldClients(1)
   // A primary serves until its lease ends, and only then does the probe's time begin.
   const settle = plan.longTimeouts == null && mode !== 'primary' ? SETTLE : LONG_PAUSE
   for (const command of [...plan.lastingFaults.flatMap((fault) => fault.split('\n')), ...writes, 'await all', settle]) attempt(command)
@@ -113,7 +113,7 @@ function writeStepsAndFaults({ mustSucceed, attempt, recover }: Script, plan: La
   const balanced = settings.coordination === 'server' ? members.map(() => ask('get v0')) : []
   attempt('await all')
   if (!isCore) {
-    puts.push(...writes.map(attempt))
+    puts.push(...writesOfOldClients(2).map(attempt))
     attempt('await all')
   }
   if (relief !== '') for (const command of ['load stop', relief]) attempt(command)

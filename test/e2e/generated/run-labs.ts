@@ -29,6 +29,13 @@ export interface LabRun {
 export const MAX_LABS_PER_COMMAND = 20
 
 export async function runLabs(labs: readonly GeneratedLab[], timing = 1): Promise<LabRun[]> {
+  const runs: LabRun[] = []
+  for (let at = 0; at < labs.length; at += MAX_LABS_PER_COMMAND)
+    runs.push(...(await runBatch(labs.slice(at, at + MAX_LABS_PER_COMMAND), timing)))
+  return runs
+}
+
+async function runBatch(labs: readonly GeneratedLab[], timing: number): Promise<LabRun[]> {
   const dir = freshFolder()
   for (const folder of ['labs', 'saved']) mkdirSync(join(dir, folder))
   for (const { name, text } of labs) writeFileSync(join(dir, 'labs', `${name}.md`), text)
