@@ -5,6 +5,8 @@ export interface DetailBudget {
   readonly violationWindows: number
   /** The most steps of a simulated run on the first screen. */
   readonly steps: number
+  /** The most messages of a real run that the first screen keeps hidden until they are asked for. */
+  readonly hiddenMessages: number
   readonly messagesPerWindow: number
   readonly operationsPerWindow: number
   /** The most operations per client that the timeline draws individually. A client with more is drawn as continuous bands. */
@@ -21,6 +23,7 @@ export const FULL_BUDGET: DetailBudget = {
   windows: 12,
   violationWindows: 24,
   steps: 400,
+  hiddenMessages: 200,
   messagesPerWindow: 60,
   operationsPerWindow: 20,
   operationsPerClient: 250,
@@ -39,6 +42,7 @@ export function scaleBudget(scale: number): DetailBudget {
     windows: windows(FULL_BUDGET.windows),
     violationWindows: windows(FULL_BUDGET.violationWindows),
     steps: scaled(FULL_BUDGET.steps, 20),
+    hiddenMessages: scaled(FULL_BUDGET.hiddenMessages, 20),
     messagesPerWindow: scaled(FULL_BUDGET.messagesPerWindow, 20),
     operationsPerWindow: scaled(FULL_BUDGET.operationsPerWindow, 10),
     operationsPerClient: scaled(FULL_BUDGET.operationsPerClient, 10),

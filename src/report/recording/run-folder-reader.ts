@@ -78,7 +78,8 @@ export async function readRecording(
   const notable = notableMoments(story, judgements.filter(isViolation))
   const moments = notable.length > 0 || firstMessageNs === undefined ? notable : [firstMessagesMoment(firstMessageNs)]
   const { windows, left, violationsLeft } = chooseWindows(moments, endNs, budget.windows, budget.violationWindows)
-  const explained = await explainRealRun({ story, result, judgements }, eventsIn(files.events, { lines: 0 }), operations())
+  const events = eventsIn(files.events, { lines: 0 })
+  const explained = await explainRealRun({ story, result, judgements }, events, operations(), budget.hiddenMessages)
   const saved = await readSavedSteps(folder, unread)
   const tracker = new OutageTracker(result?.outage?.allowances)
   const users = appCopies.length === 0 ? undefined : await readUsers(tracker, operations(), appCopies, budget.changes)

@@ -35,7 +35,7 @@ function staleRead(readMs: number, ...recorded: object[]) {
   const focus: Focus = { cause: { rule: 'linearizable', sentence: '' }, operations, witnessSize: 2, failedNs: null }
   const events = new FocusEvents(focus)
   for (const event of [rows(0), ...recorded]) events.onEvent(event as KnownEvent)
-  const trace = layOutTrace(focus, events, selectMessages(focus, events), new Set())
+  const trace = layOutTrace(focus, events, selectMessages(focus, events, 200), new Set())
   const untilViolation = trace.steps.slice(0, trace.steps.findIndex(({ mark }) => mark === 'violation') + 1)
   const stateOf = (id: string) => untilViolation.findLast(({ process, state }) => process === id && state)?.state ?? trace.initialStates[id]
   return { ...trace, states: NODES.map(stateOf), copies: NODES.map((id) => stateOf(id)?.['copy of seat']) }

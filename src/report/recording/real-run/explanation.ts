@@ -12,11 +12,12 @@ export async function explainRealRun(
   run: JudgedRun,
   recorded: AsyncIterable<KnownEvent>,
   operations: OperationBatches,
+  maxHiddenMessages: number,
 ): Promise<Explanation> {
   const focus = await chooseFocus(run, operations)
   const events = new FocusEvents(focus)
   for await (const event of recorded) events.onEvent(event)
-  const selected = selectMessages(focus, events)
+  const selected = selectMessages(focus, events, maxHiddenMessages)
   const path = events.evidence?.path
   // With evidence, the shown messages are its records in their order.
   const hops = path?.hops.map(({ text, record }) => ({ text, message: selected.shown[record ?? -1] })) ?? []

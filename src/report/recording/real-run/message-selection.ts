@@ -9,7 +9,6 @@ import type { Focus } from './focus.ts'
 import { BEFORE_FAILURE_NS, type FocusEvents } from './focus-events.ts'
 
 export const MAX_SHOWN_MESSAGES = 32
-const MAX_HIDDEN_MESSAGES = 200
 /** More messages than this would push the nodes' reports and the faults off the first screen, and are all hidden. */
 const MAX_MESSAGES_BESIDE_REPORTS = 6
 
@@ -20,9 +19,9 @@ export interface SelectedMessages {
   readonly untilNs: number
 }
 
-export function selectMessages(focus: Focus, events: FocusEvents): SelectedMessages {
+export function selectMessages(focus: Focus, events: FocusEvents, maxHidden: number): SelectedMessages {
   const all = events.messages.toSorted((a, b) => a.time - b.time)
-  if (focus.cause === null) return firstMessages(all, events)
+  if (focus.cause === null) return firstMessages(all, events, maxHidden)
   const inSpan = all.filter(({ time }) => time <= events.toNs)
   const related = relatedMessages(focus, withoutHandshakes(inSpan))
   const chosen = events.evidence?.records.map(tracedMessageOf) ?? [...strongestOf(related), ...lastMessages(focus, inSpan, related)]
@@ -35,15 +34,15 @@ export function selectMessages(focus: Focus, events: FocusEvents): SelectedMessa
       ? -1
       : Math.min(events.toNs - message.time, ...focus.operations.map(({ beginNs }) => Math.abs(message.time - beginNs)))
   const nearest = others.map((message) => ({ message, ns: distanceNs(message) })).sort((a, b) => a.ns - b.ns)
-  return { shown, hidden: nearest.slice(0, MAX_HIDDEN_MESSAGES).map(({ message }) => message), untilNs: Number.POSITIVE_INFINITY }
+  return { shown, hidden: nearest.slice(0, maxHidden).map(({ message }) => message), untilNs: Number.POSITIVE_INFINITY }
 }
 
-function firstMessages(all: readonly TracedMessage[], { toNs }: FocusEvents): SelectedMessages {
+function firstMessages(all: readonly TracedMessage[], { toNs }: FocusEvents, maxHidden: number): SelectedMessages {
   const notable = withoutHandshakes(all).filter(({ isRoutine }) => !isRoutine)
   const shown = notable.slice(0, MAX_SHOWN_MESSAGES)
   const untilNs = notable[MAX_SHOWN_MESSAGES]?.time ?? Math.max(toNs, ...shown.map(({ left }) => left))
   const hidden = all.filter((message) => message.time < untilNs && !shown.includes(message))
-  return { shown, hidden: hidden.slice(0, MAX_HIDDEN_MESSAGES), untilNs }
+  return { shown, hidden: hidden.slice(0, maxHidden), untilNs }
 }
 
 /** A client's first write to a node only learns the node's incarnation, and is then sent again. That exchange explains nothing. */
