@@ -7,7 +7,7 @@ import { SearchBudget } from '../../../src/checkers/linearizability/search-budge
 import type { Rows, StepTable } from '../../../src/checkers/linearizability/step-table.ts'
 import { dropUnobservedWrites } from '../../../src/checkers/linearizability/unobserved-writes.ts'
 import { checkZones } from '../../../src/checkers/linearizability/zone-test.ts'
-import { locksChecker } from '../../../src/checkers/locks.ts'
+import { locksChecker } from '../../../src/checkers/locks/checker.ts'
 import { queueChecker } from '../../../src/checkers/queues/queue.ts'
 import { setHistoriesOf } from '../../../src/checkers/sets/set-history.ts'
 import { stalenessChecker } from '../../../src/checkers/staleness/staleness-report.ts'
@@ -85,7 +85,7 @@ describe('a ten times longer history costs about ten times the work', () => {
       return looksOf(
         (operations) => {
           const [collection] = setHistoriesOf(operations)
-          expect(collection?.additions.filter((one) => !collection.mayBeRemoved(one))).toHaveLength(1)
+          expect(collection?.additions.filter((one) => collection.removalOf(one, Infinity) === 'none')).toHaveLength(1)
         },
         pairOperations(lineageScript(lines.join('\n'))),
       )
