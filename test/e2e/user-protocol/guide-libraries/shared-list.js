@@ -1,4 +1,6 @@
 /** A list in the server's order. Its clients use the global `WebSocket`, and rely on the order of its messages. */
+const PING = ''
+
 export class Server {
   items = []
   #sockets = new Set()
@@ -8,6 +10,7 @@ export class Server {
     for (const item of this.items) socket.send(item)
     socket.on('close', () => this.#sockets.delete(socket))
     socket.on('message', (data) => {
+      if (String(data) === PING) return
       this.items.push(String(data))
       for (const each of this.#sockets) each.send(String(data))
     })
@@ -20,6 +23,8 @@ export class Client {
 
   constructor(url) {
     this.#connect(url)
+    // A client that only listens would never learn that the server has given up its connection.
+    setInterval(() => this.add(PING), 10_000)
   }
 
   add(item) {
