@@ -24,6 +24,8 @@ export function findPartialViews(table: TransactionTable, order: VersionOrder, f
   const { forbidden } = findings
   if (forbidden.has('G-single-item')) return
   if (forbidden.has('lost-update') && table.kind === 'list-append') findOvertakenAppends(table, order, findings)
+  // Where reads must repeat, two values of a register are already an `internal` anomaly.
+  else if (forbidden.has('lost-update') && !forbidden.has('internal')) findOvertakenReads(table, findings)
   // Under monotonic atomic view only the reads after the first sight are bound (Bailis et al., 2013: "observed transaction vanishes").
   const type = ['fractured-read', 'OTV'].find((name) => forbidden.has(name))
   if (type === undefined) return
@@ -129,6 +131,22 @@ function findOvertakenAppends(table: TransactionTable, order: VersionOrder, find
     findings.add('lost-update', () => ({
       explanation: `${readClause(table, step)}, and then appended to it, but ${nameOf(table, other)} appended ${valueText(table, next)} between the two`,
       transactions: [reader, other, table.transactionOf.get(order.longestReadOf?.(next) ?? step)],
+    }))
+  }
+}
+
+/** Finds a transaction that read two other writers' versions of a register and then wrote it. Only one can be the newest (G-cursor). */
+function findOvertakenReads(table: TransactionTable, findings: Findings): void {
+  const writerAt = (step: number): number => table.writerOf(table.version.get(step))
+  for (let step = 0; step < table.role.length; step++) {
+    const reader = table.transactionOf.get(step)
+    if (!table.isCommittedRead(step) || table.finalWrite.get(step) < step || writerAt(step) === reader) continue
+    let earlier = table.previousStep.get(step)
+    while (earlier !== NONE && writerAt(earlier) === reader) earlier = table.previousStep.get(earlier)
+    if (earlier === NONE || table.version.get(earlier) === table.version.get(step)) continue
+    findings.add('lost-update', () => ({
+      explanation: `${readClause(table, earlier)}, then read ${valueText(table, table.version.get(step))} and wrote the key, so another write came between a read and its own write`,
+      transactions: [reader, writerAt(earlier), writerAt(step)].filter((transaction) => transaction !== NONE),
     }))
   }
 }

@@ -94,6 +94,13 @@ describe('rw-register', () => {
     expect(check('rw-register', goesBack, 'strong-session-serializable').verdict.verdict).toBe('valid')
   })
 
+  test('under cursor stability, a register may change between two reads only if the reader does not write it', () => {
+    const anomalies = (reader: string) => check('rw-register', concurrent('w x 1', 'w x 2', reader), 'cursor-stability').anomalyTypes
+    expect(anomalies('r x 1; r x 2; w x 3')).toContain('lost-update')
+    expect(anomalies('r x 1; r x 2')).not.toContain('lost-update')
+    expect(anomalies('r x 1; w x 3; r x 3; w x 4')).toEqual([])
+  })
+
   test('given assumptions replace those of the model', () => {
     expect(check('rw-register', goesBack, 'strict-serializable', ['wfr-keys']).verdict.verdict).toBe('valid')
     expect(check('rw-register', goesBack, 'read-uncommitted', ['linearizable-keys']).anomalyTypes).toEqual(['cyclic-versions'])
