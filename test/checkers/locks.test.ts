@@ -13,13 +13,14 @@ interface Told {
   /** Invocation and completion time, in milliseconds. */
   readonly at: readonly [from: number, to: number]
   readonly type?: 'ok' | 'fail' | 'info'
+  readonly value?: string
   readonly facts?: ResultFacts
 }
 
 /** Builds a history in which puts go to the key `file` and all other operations to the lock `printer`. */
 function history(...told: readonly Told[]): HistoryEvent[] {
-  const events = told.flatMap(({ client, f, at: [from, to], type = 'ok', facts }, process): HistoryEvent[] => {
-    const base = { process, f, key: f === 'put' ? 'file' : 'printer', value: f === 'put' ? 'x' : null, client }
+  const events = told.flatMap(({ client, f, at: [from, to], type = 'ok', value = null, facts }, process): HistoryEvent[] => {
+    const base = { process, f, key: f === 'put' ? 'file' : 'printer', value: f === 'put' ? 'x' : value, client }
     const more = facts === undefined ? {} : { facts }
     return [
       { ...base, type: 'invoke', time: from * 1e6 },
@@ -104,4 +105,12 @@ test('a resumed run may begin with a held lock, but not with two holders', () =>
   expect(verdict(renewal, given('c2', 20, 8, 5_000, 9_000)).verdict).toBe('unknown')
   expect(verdict(earlier, renewal, given('c2', 20, 8, 5_000, 9_000)).verdict).toBe('valid')
   expect(verdict(earlier, renewal, given('c2', 20, 8, 2_000, 9_000)).verdict).toBe('invalid')
+})
+
+test('an unlock of unknown outcome lets a later lease of unknown outcome end early', () => {
+  const unlock: Told = { client: 'c1', f: 'unlock', at: [3, 4], type: 'info' }
+  const lock: Told = { client: 'c2', f: 'lock', value: '3ms', at: [5, 6], type: 'info' }
+  const isFree: Told = { client: 'c9', f: 'holder', value: 'none', at: [9, 10], facts: { atMs: 9, token: 2 } }
+  expect(verdict(given('c1', 1, 1, 1, 9), unlock, lock, isFree).verdict).toBe('valid')
+  expect(verdict(given('c1', 1, 1, 1, 9), lock, isFree).verdict).toBe('invalid')
 })

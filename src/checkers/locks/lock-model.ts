@@ -76,7 +76,8 @@ export class LockModel implements Model<LockState, LockStep> {
         yield { ...withLeaseOf(state, operation, step), token: step.token, spent: state.spent.with(group) }
       if (state.holder !== client || (!needsEnd && operation.f !== 'renew')) continue
       const changed = operation.f === 'unlock' ? { ...state, holder: null, untilMs: ALWAYS } : withLeaseOf(state, operation, step)
-      const isShorter = needsEnd && step.atMs < state.untilMs && changed.untilMs < state.untilMs
+      // A grant of unknown outcome can also end earlier if the lease before it did.
+      const isShorter = needsEnd && (needsGrant || step.atMs < state.untilMs) && changed.untilMs < state.untilMs
       const isLonger = !needsEnd && step.atMs >= state.latestUntilMs
       const token = operation.f === 'lock' ? state.token + 1 : state.token
       if ((isShorter || isLonger) && (operation.f !== 'lock' || token < step.token))

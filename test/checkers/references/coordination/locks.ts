@@ -10,7 +10,7 @@ interface Lease {
   /** The moment from which the lease counts, and its earliest end, on the history's clock. */
   readonly fromMs: number
   readonly earliestEndMs: number
-  /** The end on the service's clock, if an answer reported it. */
+  /** The end on the service's clock, if an answer reported it. After a `renew` of unknown outcome, it is the latest end. */
   readonly untilMs: number | null
   /** The earliest end on the service's clock, which is also known after an unknown outcome. */
   readonly serviceEndMs: number
@@ -53,9 +53,12 @@ function leased(lock: Lock, operation: HistoryOperation, token: number): Lock {
   const { invoke, outcome } = operation
   const fromMs = outcome === 'info' ? Math.max(msOf(invoke), lock.lease?.fromMs ?? 0) : msOf(invoke)
   const earliestEndMs = fromMs + durationOf(invoke) - TICK_MS
-  const untilMs = reported(operation, 'untilMs')
+  const reportedEndMs = reported(operation, 'untilMs')
+  // A `renew` takes effect only before the end of the lease that it extends.
+  const renewedEndMs = operation.f === 'renew' && lock.lease?.untilMs != null ? lock.lease.untilMs + durationOf(invoke) : null
+  const untilMs = reportedEndMs ?? renewedEndMs
   const serviceFromMs = reported(operation, 'atMs') ?? Math.max(lock.serviceFromMs, lock.serviceNowMs)
-  const serviceEndMs = untilMs ?? serviceFromMs + durationOf(invoke)
+  const serviceEndMs = reportedEndMs ?? serviceFromMs + durationOf(invoke)
   return { ...lock, token, serviceFromMs, lease: { holder: clientOf(invoke), fromMs, earliestEndMs, untilMs, serviceEndMs } }
 }
 
