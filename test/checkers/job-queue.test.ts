@@ -128,3 +128,17 @@ test('jobs pushed in an earlier run are checked by their deliveries', () => {
   expect(verdict(earlier, take(5, 'c1', '1.1', 1_005), done(7, '1.1'))).toMatchObject({ verdict: 'valid' })
   expect(verdict(earlier, take(5, 'c1', '1.1', 1_005), take(7, 'c2', '1.2', 1_007))).toMatchObject({ verdict: 'invalid' })
 })
+
+const lostTake = (at: number): Told => ({ client: 'c2', f: 'take', value: '1s', at, type: 'info' })
+
+test('a receipt that no answer showed needs a take that began before its done', () => {
+  const length: Told = { client: 'c9', f: 'queue', value: null, at: 30, facts: { atMs: 30, jobs: 1 } }
+  const start = [push(0, 1), lostTake(2), push(4, 2)]
+  expect(verdict(...start, done(10, '1.1'), none(12), lostTake(14), length).verdict).toBe('unknown')
+  expect(verdict(...start, lostTake(6), done(10, '1.1'), none(12), length).verdict).toBe('valid')
+})
+
+test('without a delivery, the times may be bounds, so a job may come back a little late', () => {
+  expect(verdict(push(0, 1), lostTake(2), none(4), none(1_500)).verdict).toBe('unknown')
+  expect(verdict(push(0, 1), lostTake(2), none(4), none(2_500)).verdict).toBe('invalid')
+})

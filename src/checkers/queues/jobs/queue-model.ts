@@ -1,5 +1,6 @@
 /** The sequential model of one queue of jobs with leases. `delivery-rules.ts` has already compared each job's own times and receipts. */
 import { isEarlierWrite } from '../../../history/earlier-run-writes.ts'
+import type { HistoryOperation } from '../../../history/operation-pairing.ts'
 import { durationMsOf } from '../../../models/operations.ts'
 import { mixHash } from '../../../util/mix-hash.ts'
 import { Grouper, type Interchangeable, Spent } from '../../execution/indeterminate.ts'
@@ -43,11 +44,14 @@ export class QueueModel implements Model<QueueState, QueueStep> {
     this.#optional = { push: optional('push'), done: optional('done') }
     this.#unseenPushes = grouper.by(queue.unseenPushes, ({ invoke }) => String(isEarlierWrite(invoke)))
     this.#takes = grouper.by(queue.indeterminateTakes, ({ invoke }) => String(invoke.value))
-    this.#graceMs = queue.hasBounds ? REDELIVERY_GRACE_MS : 0
+    // Only a delivery shows that the times are the service's own.
+    const mayHaveBounds = queue.hasBounds || queue.jobs.every(({ deliveries }) => deliveries.length === 0)
+    this.#graceMs = mayHaveBounds ? REDELIVERY_GRACE_MS : 0
   }
 
-  takesUsedIn({ spent }: QueueState): number {
-    return this.#takes.reduce((sum, group) => sum + spent.countOf(group), 0)
+  /** Returns the takes of unknown outcome that the execution has not used, in the order of their invocations. */
+  takesLeftIn({ spent }: QueueState): HistoryOperation[] {
+    return this.#takes.flatMap((group) => group.members.slice(spent.countOf(group))).sort((a, b) => a.begin - b.begin)
   }
 
   keyOf({ hidden, missing }: QueueState): string {

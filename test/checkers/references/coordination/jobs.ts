@@ -60,8 +60,8 @@ function deliver(queue: Queue, operation: HistoryOperation): Queue[] {
     .map((job) => changed(queue, job, { ...UNTOUCHED, id, receipt, untilMs, freeMs, unseenSince: null }, receipt))
 }
 
-function deliverUnseen(queue: Queue, { invoke }: HistoryOperation, hasBounds: boolean): Queue[] {
-  const hiding = { forMs: durationOf(invoke) + (hasBounds ? 1000 : 0), emptyAtMs: [] }
+function deliverUnseen(queue: Queue, { invoke }: HistoryOperation, mayHaveBounds: boolean): Queue[] {
+  const hiding = { forMs: durationOf(invoke) + (mayHaveBounds ? 1000 : 0), emptyAtMs: [] }
   return open(queue).map((job) => changed(queue, job, { receipt: null, hiding }))
 }
 
@@ -113,7 +113,7 @@ function runs(operations: readonly HistoryOperation[], endsWell: (jobs: readonly
     if (operation.f === 'push') return push(queue, operation)
     if (operation.f === 'done') return finish(queue, operation, hasBounds)
     if (operation.f === 'queue') return count(queue, operation)
-    if (operation.outcome === 'info') return deliverUnseen(queue, operation, hasBounds)
+    if (operation.outcome === 'info') return deliverUnseen(queue, operation, mayOverlook)
     return has(operation, 'receipt') ? deliver(queue, operation) : findEmpty(queue, operation, mayOverlook)
   }
   const effective = operations.filter(({ f, outcome }) => outcome === 'ok' || (outcome === 'info' && f !== 'queue'))
