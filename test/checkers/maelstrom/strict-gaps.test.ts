@@ -51,6 +51,12 @@ test.each<[string, Operation[], string[]]>([
   expect(gaps.map(({ why }) => why)).toEqual(reasons.map((reason) => expect.stringContaining(reason)))
 })
 
+test('a commit cannot be listed before its message is sent', () => {
+  const slowPoll = { ...commit, seconds: 3 }
+  expect(check('kafka', [slowPoll, list('n0', 5), send(1)]).gaps).toHaveLength(1)
+  expect(check('kafka', [slowPoll, send(1), list('n0', 5)]).gaps).toEqual([])
+})
+
 test('commits are not judged if every listing fails', () => {
   const refused: Operation = { ...list('n0'), type: 'fail' }
   expect(check('kafka', [refused, { f: 'assign', value: ['k'], final: true }]).unjudgedGaps).toHaveLength(1)

@@ -73,6 +73,8 @@ export function checkFinalPolls(history: KafkaHistory, gaps: Gaps): void {
 interface Commit {
   readonly operation: HistoryOperation
   readonly offset: bigint
+  /** The position at which the last of the polled messages was sent, if that is known. The commit cannot be earlier. */
+  readonly sentAt?: number
 }
 
 /** What `list_committed_offsets` answered for one key. */
@@ -93,7 +95,8 @@ export function checkCommittedOffsets({ operations, acknowledged }: KafkaHistory
     if (one.f === 'poll') {
       for (const [key, entries] of one.lists) {
         const offset = entries.reduce((highest, entry) => (entry.offset > highest ? entry.offset : highest), 0n)
-        if (entries.length > 0) addToGroup(byKey, key, { operation, offset })
+        const sentAt = entries.reduce((latest, { message }) => Math.max(latest, message.sends[0]?.begin ?? -1), -1)
+        if (entries.length > 0) addToGroup(byKey, key, { operation, offset, sentAt })
       }
     } else if (one.f === 'assign') {
       const listed = offsetsInFact(operation, 'committed')
@@ -156,6 +159,8 @@ function checkListings(key: string, node: string | undefined, items: readonly (C
   let lowestUncertain: Commit | null = null
   let lastAcknowledged: Commit | null = null
   let highest = -1n
+  /** The commits whose polls have begun, and that `highest` does not include yet. */
+  let uncounted: Commit[] = []
   /** For each pending listing that began after an acknowledged commit: that commit, and the lowest commit that it may return. */
   const pending = new Map<Listing, { readonly after: Commit; lowest: Commit }>()
   for (const { item, isEnd } of inHistoryOrder(items)) {
@@ -167,7 +172,7 @@ function checkListings(key: string, node: string | undefined, items: readonly (C
     } else if ('offset' in item) {
       if (operation.outcome === 'ok' && isThrough(node, item)) candidates.push(item)
       else lowestUncertain = lower(lowestUncertain, item)
-      if (item.offset > highest) highest = item.offset
+      uncounted.push(item)
       for (const bounds of pending.values()) bounds.lowest = lower(bounds.lowest, item)
     } else if (!isEnd) {
       if (lastAcknowledged !== null)
@@ -176,6 +181,9 @@ function checkListings(key: string, node: string | undefined, items: readonly (C
       const bounds = pending.get(item)
       pending.delete(item)
       const { listed } = item
+      const isPossible = ({ sentAt = -1 }: Commit): boolean => sentAt < operation.end
+      for (const { offset } of uncounted.filter(isPossible)) if (offset > highest) highest = offset
+      uncounted = uncounted.filter((commit) => !isPossible(commit))
       const told = `${clientOf(operation)} was told that ${describeKey({ key })} has ${listed === null ? 'no committed offset' : `the committed offset ${listed}`}`
       // One above the highest commit is allowed: it is the next offset to read, and 0 for a key without commits.
       if (listed !== null && listed > highest + 1n)
