@@ -1,5 +1,6 @@
 /** Tests what the brute-force references do not generate: other spellings of one history, resumed runs, and the limit on time. */
 import { expect, test } from 'vitest'
+import { historyFileModels } from '../../src/checkers/history-files/checkers-by-model.ts'
 import { SearchBudget } from '../../src/checkers/linearizability/search-budget.ts'
 import { checkers } from '../../src/checkers/registry.ts'
 import { comparableValue } from '../../src/checkers/transactions/recorded/key-accesses.ts'
@@ -44,4 +45,19 @@ test('a search ends at its limit of time or of states, and a smaller budget keep
   expect([budget.exceeded(11), smaller.exceeded(4)]).not.toContain(null)
   nowMs = 105
   expect([budget.exceeded(), smaller.exceeded()]).not.toContain(null)
+})
+
+test.each([
+  ['fail', 'valid'],
+  ['ok', 'unknown'],
+])('beside a counter that was read, an unread one whose add ends with %s makes the file %s', (outcome, verdict) => {
+  const operations = [
+    ['add', 'x', 1, 'ok'],
+    ['read', 'x', 1, 'ok'],
+    ['add', 'y', 1, outcome],
+  ]
+  const history = operations.flatMap(([f, key, value, end], at) =>
+    ['invoke', end].map((type, half) => ({ process: 0, type, f, key, value, time: 2 * at + half })),
+  )
+  expect(historyFileModels.get('counter').check(history, { timeMs: Number.POSITIVE_INFINITY, configurations: 1 }).verdict).toBe(verdict)
 })

@@ -64,7 +64,7 @@ export const historyFileModels: ReadonlyMap<string, HistoryFileModel> = new Map(
       keyValueOnly({ ...checker, values: 'siblings' }),
     ),
     ...[setChecker, setFullChecker].map((checker) => keyValueOnly(perKey({ ...checker, values: 'set' }))),
-    keyValueOnly(perKey(counterChecker)),
+    keyValueOnly(perKey(counterChecker, (events) => !events.some(({ type }) => type === 'ok'))),
     fileQueueChecker(),
     messageFileChecker,
     perKey(bankChecker),
