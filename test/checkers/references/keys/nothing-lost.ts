@@ -37,11 +37,16 @@ function mayLeadTo(shown: readonly Value[], writes: Operations): (value: string)
     (hasArithmetic && isNumber(value) && (mayFall || shown.some((text) => Number(value) <= Number.parseInt(text ?? '', 10))))
 }
 
+function asNumber(text: Value): Value {
+  return text !== null && isNumber(text) ? String(BigInt(text)) : text
+}
+
 function explainsLastRead(ofKey: Operations, freedom: Freedom): boolean {
   const read = lastReadOf(ofKey)
   if (read === undefined) return true
   const writes = attempted(ofKey, ...WRITES)
-  const shown = [resultOf(read)].flat().map(textOf)
+  const isNumeric = attempted(ofKey, 'add', 'mul').length > 0 && attempted(ofKey, 'append').length === 0
+  const shown = [resultOf(read)].flat().map((value) => (isNumeric ? asNumber(textOf(value)) : textOf(value)))
   if (shown.length > 1 && !shown.every((sibling) => isWritten(sibling, writes, read))) return false
   const matters = mayLeadTo(shown, writes)
   const applied = (held: Value, { f, invoke }: Step): Value => {
