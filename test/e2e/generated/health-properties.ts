@@ -46,6 +46,11 @@ function failuresIn({ lab: { plan } }: LabRun, rows: readonly SampledStatusRow[]
   ])
 }
 
+/** A sample can show a fault that is still being applied, such as a power cut, which stops the process before it kills it. */
+function afterFaultAt({ events }: LabRun, timeNs: number): number {
+  return events.find(({ type, beganNs, time }) => type === 'fault' && Number(beganNs) <= timeNs && timeNs < time)?.time ?? timeNs
+}
+
 function failurePeriods(run: LabRun): Period[] {
   const rows = new Map<string, SampledStatusRow>()
   let links: readonly ImpairedLink[] = []
@@ -59,7 +64,7 @@ function failurePeriods(run: LabRun): Period[] {
     else for (const row of faces as SampledStatusRow[]) rows.set(row.id, row)
     const current = failuresIn(run, [...rows.values()], links)
     closeAllBut(current, time)
-    for (const text of current) if (!open.has(text)) open.set(text, time)
+    for (const text of current) if (!open.has(text)) open.set(text, afterFaultAt(run, time))
   }
   closeAllBut([], run.events.at(-1)?.time ?? 0)
   return periods
