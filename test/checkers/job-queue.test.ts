@@ -142,3 +142,10 @@ test('without a delivery, the times may be bounds, so a job may come back a litt
   expect(verdict(push(0, 1), lostTake(2), none(4), none(1_500)).verdict).toBe('unknown')
   expect(verdict(push(0, 1), lostTake(2), none(4), none(2_500)).verdict).toBe('invalid')
 })
+
+test('a length accounts for a job that a take has missed only if it began after that take', () => {
+  const length = (at: number): Told => ({ client: 'c8', f: 'queue', value: null, at, facts: { atMs: at, jobs: 2 } })
+  const start = [push(0, 1), lostTake(2), { ...push(4, 2), type: 'info' }, none(10)]
+  expect(verdict(...start, length(12)).verdict).toBe('valid')
+  expect(verdict(...start, length(9.5)).verdict).toBe('unknown')
+})

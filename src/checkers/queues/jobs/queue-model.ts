@@ -20,6 +20,8 @@ export interface QueueState {
   readonly hidden: number
   /** A job that such a take has hidden, and that no later answer accounts for. */
   readonly missing: Job | null
+  /** The position at which the take began that missed this job. Only a later length accounts for the job. */
+  readonly missingSince: number
   readonly spent: Spent
 }
 
@@ -27,7 +29,7 @@ type QueueMove = Move<QueueState, QueueStep>
 type QueueMoment = Moment<QueueStep>
 
 export class QueueModel implements Model<QueueState, QueueStep> {
-  readonly initial: QueueState = { length: 0, free: null, hidden: 0, missing: null, spent: Spent.NONE }
+  readonly initial: QueueState = { length: 0, free: null, hidden: 0, missing: null, missingSince: -1, spent: Spent.NONE }
   /** The steps that every execution must apply. */
   readonly steps: readonly QueueStep[]
   readonly #optional: Readonly<Record<'push' | 'done', readonly JobStep[]>>
@@ -54,8 +56,8 @@ export class QueueModel implements Model<QueueState, QueueStep> {
     return this.#takes.flatMap((group) => group.members.slice(spent.countOf(group))).sort((a, b) => a.begin - b.begin)
   }
 
-  keyOf({ hidden, missing }: QueueState): string {
-    return `${hidden} ${missing?.id}`
+  keyOf({ hidden, missing, missingSince }: QueueState): string {
+    return `${hidden} ${missing?.id} ${missingSince}`
   }
 
   /** The steps of different jobs commute, so one goes before its answer only for the sake of a pending observation. */
@@ -63,7 +65,10 @@ export class QueueModel implements Model<QueueState, QueueStep> {
     const state = trimmed(untrimmed, moment)
     const observations = moment.pending.filter((step) => step.kind === 'empty' || step.kind === 'length') as Observation[]
     const fitting = observations.find((step) => fits(state, step))
-    if (fitting !== undefined) return yield { step: fitting, state: fitting.kind === 'length' ? { ...state, missing: null } : state }
+    if (fitting !== undefined) {
+      const showsMissing = fitting.kind === 'length' && fitting.begin > state.missingSince
+      return yield { step: fitting, state: showsMissing ? { ...state, missing: null, missingSince: -1 } : state }
+    }
     const [answered] = moment.pending
     if ('job' in answered) yield* advance(state, answered, moment)
     // By the service's own clock, a job is hidden from the earliest empty take on.
@@ -107,6 +112,7 @@ export class QueueModel implements Model<QueueState, QueueStep> {
           free: withItem(withoutFirst(state.free), freeMs, hidden),
           hidden: state.hidden + mixHash(latest?.job.id ?? 0, freeMs),
           missing: isLast ? hidden.job : state.missing,
+          missingSince: isLast ? take.begin : state.missingSince,
           spent: spent.with(group),
         },
       }
