@@ -20,7 +20,7 @@ export interface QueueState {
   readonly hidden: number
   /** A job that such a take has hidden, and that no later answer accounts for. */
   readonly missing: Job | null
-  /** The position at which the take began that missed this job. Only a later length accounts for the job. */
+  /** The start of the empty take that did not find `missing`, or -1. Only a length that starts later accounts for the job. */
   readonly missingSince: number
   readonly spent: Spent
 }
