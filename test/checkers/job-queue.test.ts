@@ -11,8 +11,9 @@ interface Told {
   readonly f: 'push' | 'take' | 'done' | 'queue'
   readonly key?: string
   readonly value: string | null
-  /** Invocation time in milliseconds; the operation completes 1 ms later. The queue's clock shows the same time in these tests. */
+  /** Invocation time in milliseconds; the operation completes 1 ms later, or at `end`. The queue's clock shows the same time in these tests. */
   readonly at: number
+  readonly end?: number
   readonly type?: 'ok' | 'fail' | 'info'
   readonly facts?: ResultFacts
 }
@@ -28,12 +29,12 @@ const done = (at: number, receipt: string, type: 'ok' | 'info' = 'ok'): Told => 
 }
 
 function verdict(...told: readonly Told[]) {
-  const events = told.flatMap(({ at, type = 'ok', facts, ...asked }, process): HistoryEvent[] => {
+  const events = told.flatMap(({ at, end = at + 1, type = 'ok', facts, ...asked }, process): HistoryEvent[] => {
     const base = { process, key: 'jobs', ...asked }
     const more = facts === undefined || type === 'info' ? {} : { facts }
     return [
       { ...base, type: 'invoke', time: at * 1e6 },
-      { ...base, ...more, type, time: (at + 1) * 1e6 },
+      { ...base, ...more, type, time: end * 1e6 },
     ]
   })
   events.sort((a, b) => a.time - b.time)
@@ -134,7 +135,9 @@ const lostTake = (at: number): Told => ({ client: 'c2', f: 'take', value: '1s', 
 test('a receipt that no answer showed needs a take that began before its done', () => {
   const length: Told = { client: 'c9', f: 'queue', value: null, at: 30, facts: { atMs: 30, jobs: 1 } }
   const start = [push(0, 1), lostTake(2), push(4, 2)]
-  expect(verdict(...start, done(10, '1.1'), none(12), lostTake(14), length).verdict).toBe('unknown')
+  expect(verdict(...start, done(10, '1.1'), none(12), lostTake(14), length).verdict).toBe('invalid')
+  // The empty take proves that the slow `done` took effect before the second take of unknown outcome began.
+  expect(verdict(...start, { ...done(10, '1.1'), end: 20 }, none(12), lostTake(14), length).verdict).toBe('invalid')
   expect(verdict(...start, lostTake(6), done(10, '1.1'), none(12), length).verdict).toBe('valid')
 })
 
@@ -148,4 +151,17 @@ test('a length accounts for a job that a take has missed only if it began after 
   const start = [push(0, 1), lostTake(2), { ...push(4, 2), type: 'info' }, none(10)]
   expect(verdict(...start, length(12)).verdict).toBe('valid')
   expect(verdict(...start, length(9.5)).verdict).toBe('unknown')
+})
+
+test('a length accounts for a missed job only if it began after the push was acknowledged', () => {
+  const length = (at: number): Told => ({ client: 'c8', f: 'queue', value: null, at, end: 20, facts: { atMs: at, jobs: 1 } })
+  const start = [{ ...push(0, 1), end: 10 }, lostTake(2), none(4), { ...length(6), end: 7 }, none(7.5), none(12)]
+  expect(verdict(...start, length(14)).verdict).toBe('valid')
+  expect(verdict(...start, length(9)).verdict).toBe('unknown')
+})
+
+test('a take of unknown outcome may hide a job from two empty takes that overlap its first delivery', () => {
+  const first = [push(0, 1), { ...lostTake(2), value: '3ms' }, { ...take(4, 'c1', '1.1', 7), end: 6 }]
+  const empty = [5, 7].map((at) => ({ ...none(8), at, end: at + 4 }))
+  expect(verdict(...first, ...empty, take(12, 'c1', '1.3', 20)).verdict).toBe('valid')
 })

@@ -20,7 +20,7 @@ import {
   type QueueHistory,
   queueHistoryOf,
 } from './job-histories.ts'
-import { NEVER, type QueueStep } from './job-steps.ts'
+import type { QueueStep } from './job-steps.ts'
 import { describeOverlookedJob, judgeLastEmptyTake, judgeLastListing, judgeLengths, lastListing } from './loss-rules.ts'
 import { QueueModel, type QueueState } from './queue-model.ts'
 
@@ -65,14 +65,11 @@ function judgeQueue(queue: QueueHistory): Judgement {
   return judgement.verdict === 'valid' ? summarize(queue) : judgement
 }
 
-/** A receipt that no answer showed needs an earlier take of unknown outcome, which the model's search does not count. */
-function judgeGuessedReceipts(queue: QueueHistory, freeTakes: readonly HistoryOperation[]): Judgement {
-  const guessed = queue.jobs.filter((job) => {
-    const finishers = finishersOf(job, queue)
-    return finishers.length > 0 && finishers.every((done) => deliveryOf(job, done) === undefined)
-  })
-  const doneAt = ({ dones }: Job): number => dones.find(isAcknowledged)?.end ?? -1
-  const unsure = guessed.sort((a, b) => doneAt(a) - doneAt(b)).find((job, at) => (freeTakes[at]?.begin ?? NEVER) > doneAt(job))
+/** A `done` of unknown outcome with a receipt that no answer showed would excuse the loss of any job. */
+function judgeGuessedReceipts(queue: QueueHistory): Judgement {
+  const unsure = queue.jobs.find((job) =>
+    finishersOf(job, queue).some((done) => !isAcknowledged(done) && deliveryOf(job, done) === undefined),
+  )
   if (queue.isResumed || unsure === undefined) return EXPLAINED
   return undecided(`${describeJob(unsure)}, may be lost, or done with a receipt that no answer showed`)
 }
@@ -83,7 +80,7 @@ function judgeExecution(queue: QueueHistory): Judgement {
   if (outcome.found) {
     const best = outcome.states.find((state) => state.missing === null) ?? (outcome.states[0] as QueueState)
     const { missing } = best
-    if (missing === null) return judgeGuessedReceipts(queue, model.takesLeftIn(best))
+    if (missing === null) return judgeGuessedReceipts(queue)
     const excuse = 'a "take" operation with an unknown outcome may have received it'
     return undecided(`${describeJob(missing)}, is missing, but it may not be lost: ${excuse}`)
   }

@@ -5,7 +5,7 @@ import type { HistoryOperation } from '../../../history/operation-pairing.ts'
 import { LENGTH_FACT } from '../../../models/job-queue.ts'
 import type { Grouper, Interchangeable } from '../../execution/indeterminate.ts'
 import type { Step } from '../../execution/search.ts'
-import { deliveryOf, factOf, finishersOf, type Job, provenAt, type QueueHistory } from './job-histories.ts'
+import { deliveryOf, factOf, finishersOf, isAcknowledged, type Job, provenAt, type QueueHistory } from './job-histories.ts'
 import { freeMsOf } from './loss-rules.ts'
 
 export const NEVER = Number.POSITIVE_INFINITY
@@ -18,6 +18,8 @@ export interface JobStep extends Step {
   readonly freeMs: number
   /** Set on a `done` that a further delivery would make fail, because it has the receipt of a known one. */
   readonly needsLastReceipt?: boolean
+  /** The number of receipts that a `done` had although no answer showed them. Each needs a take of unknown outcome. */
+  readonly guessedReceipts?: number
   previous?: JobStep
   next?: JobStep | undefined
   /** Set if the outcome is unknown. */
@@ -51,13 +53,11 @@ export function jobStepsOf(job: Job, queue: QueueHistory, grouper: Grouper): Job
   const finishers = finishersOf(job, queue).toSorted((a, b) => a.end - b.end || a.begin - b.begin)
   const [done] = finishers
   const isKnown = (finisher: HistoryOperation): boolean => deliveryOf(job, finisher) !== undefined
-  // Any other receipt comes from an earlier run, or from a take of unknown outcome.
-  const firstIndeterminateTake = queue.isResumed ? 0 : (queue.indeterminateTakes[0]?.begin ?? 0)
-  const beginOf = (finisher: HistoryOperation): number =>
-    isKnown(finisher) ? finisher.begin : Math.max(finisher.begin, firstIndeterminateTake)
-  const begin = finishers.reduce((first, finisher) => Math.min(first, beginOf(finisher)), NEVER)
+  const guessed = queue.isResumed ? [] : finishers.filter((finisher) => !isKnown(finisher))
+  const guessedReceipts = new Set(guessed.filter(isAcknowledged).map(({ invoke }) => invoke.value)).size
+  const begin = finishers.reduce((first, finisher) => Math.min(first, finisher.begin), NEVER)
   const needsLastReceipt = !queue.hasBounds && finishers.every(isKnown)
-  if (done !== undefined) steps.push({ ...stepOf('done', done, NEVER, { begin, end: done.end }), needsLastReceipt })
+  if (done !== undefined) steps.push({ ...stepOf('done', done, NEVER, { begin, end: done.end }), needsLastReceipt, guessedReceipts })
   for (const [at, step] of steps.entries()) Object.assign(step, { previous: steps[at - 1], next: steps[at + 1] })
   return steps
 }

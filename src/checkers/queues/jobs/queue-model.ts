@@ -1,12 +1,11 @@
 /** The sequential model of one queue of jobs with leases. `delivery-rules.ts` has already compared each job's own times and receipts. */
 import { isEarlierWrite } from '../../../history/earlier-run-writes.ts'
-import type { HistoryOperation } from '../../../history/operation-pairing.ts'
 import { durationMsOf } from '../../../models/operations.ts'
 import { mixHash } from '../../../util/mix-hash.ts'
 import { Grouper, type Interchangeable, Spent } from '../../execution/indeterminate.ts'
 import { type PersistentHeap, withItem, withoutFirst } from '../../execution/persistent-heap.ts'
 import type { Model, Moment, Move } from '../../execution/search.ts'
-import type { Job, QueueHistory } from './job-histories.ts'
+import { type Job, provenAt, type QueueHistory } from './job-histories.ts'
 import { type JobStep, jobStepsOf, NEVER, type Observation, observationsOf, type QueueStep, urgencyOf } from './job-steps.ts'
 
 /** How late a service that reports no times may free a job. */
@@ -16,11 +15,13 @@ export interface QueueState {
   readonly length: number
   /** The latest step of each job, by the time from which the job is free. Null stands for a job that no answer shows. */
   readonly free: PersistentHeap<JobStep | null>
-  /** A hash of which jobs the takes of unknown outcome have hidden, and for how long. */
+  /** A hash of the steps after which the takes of unknown outcome have hidden a job, and for how long. */
   readonly hidden: number
+  /** The `done` steps whose guessed receipts such takes have issued, once for each receipt. */
+  readonly issued: readonly JobStep[]
   /** A job that such a take has hidden, and that no later answer accounts for. */
   readonly missing: Job | null
-  /** The start of the empty take that did not find `missing`, or -1. Only a length that starts later accounts for the job. */
+  /** The position by which each missing job was both confirmed and missed, or -1. Only a length that starts later accounts for them. */
   readonly missingSince: number
   readonly spent: Spent
 }
@@ -29,7 +30,7 @@ type QueueMove = Move<QueueState, QueueStep>
 type QueueMoment = Moment<QueueStep>
 
 export class QueueModel implements Model<QueueState, QueueStep> {
-  readonly initial: QueueState = { length: 0, free: null, hidden: 0, missing: null, missingSince: -1, spent: Spent.NONE }
+  readonly initial: QueueState = { length: 0, free: null, hidden: 0, issued: [], missing: null, missingSince: -1, spent: Spent.NONE }
   /** The steps that every execution must apply. */
   readonly steps: readonly QueueStep[]
   readonly #optional: Readonly<Record<'push' | 'done', readonly JobStep[]>>
@@ -51,13 +52,8 @@ export class QueueModel implements Model<QueueState, QueueStep> {
     this.#graceMs = mayHaveBounds ? REDELIVERY_GRACE_MS : 0
   }
 
-  /** Returns the takes of unknown outcome that the execution has not used, in the order of their invocations. */
-  takesLeftIn({ spent }: QueueState): HistoryOperation[] {
-    return this.#takes.flatMap((group) => group.members.slice(spent.countOf(group))).sort((a, b) => a.begin - b.begin)
-  }
-
-  keyOf({ hidden, missing, missingSince }: QueueState): string {
-    return `${hidden} ${missing?.id} ${missingSince}`
+  keyOf({ hidden, issued, missing, missingSince }: QueueState): string {
+    return `${hidden} ${issued.map(({ job }) => job.id)} ${missing?.id} ${missingSince}`
   }
 
   /** The steps of different jobs commute, so one goes before its answer only for the sake of a pending observation. */
@@ -70,7 +66,7 @@ export class QueueModel implements Model<QueueState, QueueStep> {
       return yield { step: fitting, state: showsMissing ? { ...state, missing: null, missingSince: -1 } : state }
     }
     const [answered] = moment.pending
-    if ('job' in answered) yield* advance(state, answered, moment)
+    if ('job' in answered) yield* this.#advance(state, answered, moment)
     // By the service's own clock, a job is hidden from the earliest empty take on.
     const earliestMs = observations.reduce((least, { kind, value }) => (kind === 'empty' ? Math.min(least, value) : least), NEVER)
     for (const observation of observations) {
@@ -80,9 +76,9 @@ export class QueueModel implements Model<QueueState, QueueStep> {
   }
 
   *#changeLength(state: QueueState, kind: 'push' | 'done', moment: QueueMoment): Iterable<QueueMove> {
-    for (const step of moment.pending) if (step.kind === kind) yield* advance(state, step, moment)
+    for (const step of moment.pending) if (step.kind === kind) yield* this.#advance(state, step, moment)
     const unseen = kind === 'push' ? this.#unseenPushes : []
-    for (const step of this.#optional[kind]) yield* advance(state, step, moment)
+    for (const step of this.#optional[kind]) yield* this.#advance(state, step, moment)
     for (const group of unseen) {
       const push = state.spent.nextOf(group, moment.now)
       if (push === undefined) continue
@@ -94,7 +90,7 @@ export class QueueModel implements Model<QueueState, QueueStep> {
   *#removeFreeJob(state: QueueState, take: Observation, moment: QueueMoment): Iterable<QueueMove> {
     if (state.free === null) return
     const latest = state.free.item
-    if (latest?.next !== undefined) yield* advance(state, latest.next, moment)
+    if (latest?.next !== undefined) yield* this.#advance(state, latest.next, moment)
     // A delivery of unknown outcome voids the last receipt, and so uses up a `done` of unknown outcome that has it.
     const voided = latest?.next?.needsLastReceipt === true ? latest.next : undefined
     if (voided !== undefined && voided.group === undefined) return
@@ -110,12 +106,39 @@ export class QueueModel implements Model<QueueState, QueueStep> {
         state: {
           length: state.length,
           free: withItem(withoutFirst(state.free), freeMs, hidden),
-          hidden: state.hidden + mixHash(latest?.job.id ?? 0, freeMs),
+          hidden: state.hidden + mixHash(mixHash(latest?.job.id ?? 0, latest?.begin ?? 0), freeMs),
+          issued: latest?.next?.guessedReceipts ? [...state.issued, latest.next] : state.issued,
           missing: isLast ? hidden.job : state.missing,
-          missingSince: isLast ? take.begin : state.missingSince,
+          missingSince: isLast ? Math.max(state.missingSince, take.begin, provenAt(hidden.job)) : state.missingSince,
           spent: spent.with(group),
         },
       }
+    }
+  }
+
+  /** Applies the first step that is missing on a job's way to `goal`, if all of them are invoked. */
+  *#advance(state: QueueState, goal: JobStep, moment: QueueMoment): Iterable<QueueMove> {
+    if (goal.begin > moment.now || isApplied(state, goal, moment)) return
+    if (goal.previous !== undefined && !isApplied(state, goal.previous, moment)) return yield* this.#advance(state, goal.previous, moment)
+    const { kind, freeMs, group, guessedReceipts = 0 } = goal
+    const issued = state.issued.filter((step) => step !== goal)
+    if (state.issued.length - issued.length < guessedReceipts) return yield* this.#issueReceipt(state, goal, moment)
+    yield {
+      step: group === undefined ? goal : null,
+      state: {
+        ...state,
+        length: state.length + Number(kind === 'push') - Number(kind === 'done'),
+        free: freeMs === NEVER ? state.free : withItem(state.free, freeMs, goal),
+        issued,
+        spent: group === undefined ? state.spent : state.spent.with(group),
+      },
+    }
+  }
+
+  *#issueReceipt(state: QueueState, done: JobStep, { now }: QueueMoment): Iterable<QueueMove> {
+    for (const group of this.#takes) {
+      if (state.spent.nextOf(group, now) === undefined) continue
+      yield { step: null, state: { ...state, issued: [...state.issued, done], spent: state.spent.with(group) } }
     }
   }
 }
@@ -133,20 +156,4 @@ function trimmed(state: QueueState, moment: QueueMoment): QueueState {
   let { free } = state
   while (free?.item?.next !== undefined && isApplied(state, free.item.next, moment)) free = withoutFirst(free)
   return free === state.free ? state : { ...state, free }
-}
-
-/** Applies the first step that is missing on a job's way to `goal`, if all of them are invoked. */
-function* advance(state: QueueState, goal: JobStep, moment: QueueMoment): Iterable<QueueMove> {
-  if (goal.begin > moment.now || isApplied(state, goal, moment)) return
-  if (goal.previous !== undefined && !isApplied(state, goal.previous, moment)) return yield* advance(state, goal.previous, moment)
-  const { kind, freeMs, group } = goal
-  yield {
-    step: group === undefined ? goal : null,
-    state: {
-      ...state,
-      length: state.length + Number(kind === 'push') - Number(kind === 'done'),
-      free: freeMs === NEVER ? state.free : withItem(state.free, freeMs, goal),
-      spent: group === undefined ? state.spent : state.spent.with(group),
-    },
-  }
 }

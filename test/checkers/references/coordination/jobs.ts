@@ -17,6 +17,8 @@ interface Job {
   readonly freeMs: number
   /** Set if the latest delivery has an unknown outcome: its duration, and the times of the empty takes that it explains. */
   readonly hiding: { readonly forMs: number; readonly emptyAtMs: readonly number[] } | null
+  /** The number of deliveries of unknown outcome whose receipts no `done` has named. */
+  readonly unnamedReceipts: number
   /** Whether a take was empty while the job was free, so that the job must be delivered later. */
   readonly isOverlooked: boolean
   /** The position of the answer since which nothing has shown that the job is still there. */
@@ -45,8 +47,10 @@ function mayHaveId({ jobs }: Queue, job: Job, id: number): boolean {
 
 function push(queue: Queue, operation: HistoryOperation): Queue[] {
   const isAcknowledged = operation.outcome === 'ok'
+  // Two jobs never have one id, even if the first is done.
+  if (isAcknowledged && queue.jobs.some(({ id }) => id === factOf(operation, 'job'))) return []
   const known = isAcknowledged ? { id: factOf(operation, 'job'), unseenSince: operation.end } : { id: null, unseenSince: null }
-  const jobs = [...queue.jobs, { ...UNTOUCHED, ...known, text: String(operation.invoke.value), isAcknowledged }]
+  const jobs = [...queue.jobs, { ...UNTOUCHED, ...known, text: String(operation.invoke.value), isAcknowledged, unnamedReceipts: 0 }]
   return [{ ...queue, jobs: jobs.sort((a, b) => (a.text < b.text ? -1 : 1)) }]
 }
 
@@ -62,7 +66,7 @@ function deliver(queue: Queue, operation: HistoryOperation): Queue[] {
 
 function deliverUnseen(queue: Queue, { invoke }: HistoryOperation, mayHaveBounds: boolean): Queue[] {
   const hiding = { forMs: durationOf(invoke) + (mayHaveBounds ? 1000 : 0), emptyAtMs: [] }
-  return open(queue).map((job) => changed(queue, job, { receipt: null, hiding }))
+  return open(queue).map((job) => changed(queue, job, { receipt: null, hiding, unnamedReceipts: job.unnamedReceipts + 1 }))
 }
 
 function findEmpty(queue: Queue, operation: HistoryOperation, mayOverlook: boolean): Queue[] {
@@ -85,16 +89,15 @@ function finish(queue: Queue, operation: HistoryOperation, takesAnyReceipt: bool
   const atMs = has(operation, 'atMs') ? factOf(operation, 'atMs') : Number.POSITIVE_INFINITY
   const fitsUnseen = (job: Job): boolean => job.untilMs <= atMs && mayHaveId(queue, job, id) && !queue.receipts.includes(receipt)
   const isOwn = (job: Job): boolean => takesAnyReceipt && job.id === id && queue.receipts.includes(receipt)
+  const isLateReceipt = (job: Job): boolean => takesAnyReceipt && job.isDone && job.unnamedReceipts > 0 && fitsUnseen(job)
+  const isLatest = (job: Job): boolean => !job.isDone && (job.hiding === null ? job.receipt === receipt : fitsUnseen(job))
   return queue.jobs
-    .filter((job) => isOwn(job) || (!job.isDone && (job.hiding === null ? job.receipt === receipt : fitsUnseen(job))))
+    .filter((job) => isOwn(job) || isLateReceipt(job) || isLatest(job))
     .map((job) => {
       const isSeen = operation.outcome === 'ok' || job.hiding === null || isOwn(job) || !job.isAcknowledged
-      return changed(
-        queue,
-        job,
-        { ...UNTOUCHED, id, isDone: true, isOverlooked: job.isOverlooked, unseenSince: isSeen ? null : operation.begin },
-        receipt,
-      )
+      const unseenSince = isSeen ? null : operation.begin
+      const unnamedReceipts = job.unnamedReceipts - Number(!queue.receipts.includes(receipt))
+      return changed(queue, job, { ...UNTOUCHED, id, isDone: true, isOverlooked: job.isOverlooked, unseenSince, unnamedReceipts }, receipt)
     })
 }
 
