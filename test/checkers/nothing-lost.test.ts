@@ -97,3 +97,10 @@ test('adds with too many possible sums to try are not passed', () => {
   const text = ['c1 add 1 -> 1 @ 0-10', ...unanswered, `c3 get -> ${5 ** 19 + 2} @ 40-50`].join('\n')
   expect(judge(text).verdict).toBe('unknown')
 })
+
+test.each(['mul 0 -> 0 @ 15-30', 'add 0 @ 15-'])('beside %s, 02 is the number 2 only on a key without an append', (change) => {
+  const rest = `c2 ${change}\nc3 put 2 @ 20-35\nc4 get -> 02 @ 40-50`
+  expect(judge(rest).verdict).toBe('valid')
+  const { verdict, witness } = judge(`c1 append 2 -> 2 @ 0-10\n${rest}`)
+  expect([verdict, nothingLostChecker.check(witness, LIMITS).verdict]).toEqual(['invalid', 'invalid'])
+})

@@ -18,12 +18,13 @@ export interface AddedSum {
 }
 
 /** Returns null unless the last writes are adds to one known number. */
-export function addedSumOf({ overwrites, changes, mayBeInitial, read, value }: LastWrites): AddedSum | null {
+export function addedSumOf({ overwrites, changes, mayBeInitial, hasAppend, read, value }: LastWrites): AddedSum | null {
   const [base] = overwrites
   if (changes.length === 0 || !areAll(changes, 'add') || overwrites.length !== Number(!mayBeInitial)) return null
   const start: RegisterValue = base === undefined ? null : valueWrittenBy(base)
   const [first, last] = [start, value].map(numberOf)
   if (first == null || last == null || value === null || changes.some((add) => amountOf(add) === null)) return null
+  if (hasAppend && last.toFixed() !== value) return null
   const due = changes.filter(({ begin, end }) => begin > (base?.end ?? -1) && end < read.begin)
   // An absent key sums to 0 as well, but a read of 0 needs at least one add.
   if (start === null && due.length === 0 && last.eq(0)) return null

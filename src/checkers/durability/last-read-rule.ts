@@ -158,6 +158,8 @@ function explainChanges(history: KeyHistory, writes: readonly KvOperation[], las
     )
   }
   const due = shown.filter(({ end }) => end < read.begin).sort((a, b) => b.end - a.end)
+  // Without any append, the witness alone would be compared as numbers.
+  const proof = [...new Set([...shown, ...writes.filter(({ operation }) => operation.f === 'append').slice(-1)])]
   for (const lost of due.slice(0, MAX_SUSPECTS)) {
     const without = lastWritesOf(
       writes.filter((write) => write !== lost),
@@ -166,9 +168,9 @@ function explainChanges(history: KeyHistory, writes: readonly KvOperation[], las
     )
     if (fits(without, 'once') !== 'yes') continue
     const why = `${describeOperation(lost.operation)} was confirmed at ${timeOf(lost.operation)}, but ${answer}, as if it had never happened`
-    return violation(history, 'lost', why, [...shown, ...without.overwrites, ...without.changes])
+    return violation(history, 'lost', why, [...proof, ...without.overwrites, ...without.changes])
   }
-  return violation(history, due.length === 0 ? 'nobody' : 'lost', `${answer}, but no order of the confirmed writes gives that`, shown)
+  return violation(history, due.length === 0 ? 'nobody' : 'lost', `${answer}, but no order of the confirmed writes gives that`, proof)
 }
 
 function nameMissingAdd({ changes, read }: LastWrites, missing: string): string {

@@ -14,6 +14,8 @@ export interface LastWrites {
   readonly changes: readonly KvOperation[]
   /** Whether no overwrite was acknowledged before the read, so that the key's initial value may show. */
   readonly mayBeInitial: boolean
+  /** Whether the key has any append. `02` may then be the text of one, and so differs from `2`. */
+  readonly hasAppend: boolean
 }
 
 export function lastWritesOf(writes: readonly KvOperation[], read: KvOperation, value: RegisterValue): LastWrites {
@@ -23,7 +25,8 @@ export function lastWritesOf(writes: readonly KvOperation[], read: KvOperation, 
   // A copy of a resent change may arrive after the overwrite that replaced it.
   const late = writes.filter((write) => write.end < replacedUntil && isResent(write)).map(asOptional)
   const changes = [...late, ...last].filter((write) => !isOverwrite(write))
-  return { read, value, overwrites: last.filter(isOverwrite), changes, mayBeInitial: replacedUntil === -1 }
+  const hasAppend = writes.some(({ operation }) => operation.f === 'append')
+  return { read, value, overwrites: last.filter(isOverwrite), changes, mayBeInitial: replacedUntil === -1, hasAppend }
 }
 
 export function isOverwrite(operation: KvOperation): boolean {

@@ -43,7 +43,6 @@ class WriteModel implements Model<KeyState, KvOperation> {
   /** Of the changes that may be repeated at will, the first with each operand. */
   readonly #repeatable: readonly KvOperation[]
   readonly #areAppends: boolean
-  readonly #hasAppend: boolean
   readonly #sign: number
   readonly #number: Big | null
   /** After this position no overwrite can take effect. */
@@ -69,7 +68,6 @@ class WriteModel implements Model<KeyState, KvOperation> {
       )
       .map(({ members }) => members[0] as KvOperation)
     this.#areAppends = areAll(changes, 'append')
-    this.#hasAppend = changes.some(({ operation }) => operation.f === 'append')
     this.#sign = signOf(changes)
     this.#number = numberOf(value)
     this.#overwrittenUntil = overwrites.reduce((latest, { end }) => Math.max(latest, end), -1)
@@ -106,7 +104,7 @@ class WriteModel implements Model<KeyState, KvOperation> {
 
   #isLast(value: Value): boolean {
     if (value === this.#writes.value) return true
-    const number = typeof value === 'string' && this.#writes.value !== null && !this.#hasAppend ? numberOf(value) : null
+    const number = typeof value === 'string' && this.#writes.value !== null && !this.#writes.hasAppend ? numberOf(value) : null
     return number !== null && this.#number?.eq(number) === true
   }
 
