@@ -11,11 +11,17 @@ export function describeHiddenOrder(keys: number): string | undefined {
 }
 
 /** Counts the keys with two installed versions of which neither is known to precede the other. A topological sort then has a choice. */
-export function countUnorderedKeys(table: TransactionTable, { graph }: VersionOrder): number {
-  const { keyOf, keys, writeStep } = table.versions
+export function countUnorderedKeys(table: TransactionTable, { graph, longestReadOf }: VersionOrder): number {
+  const { initialVersion, keyOf, keys, writeStep } = table.versions
   const hasCommitted = Uint8Array.from({ length: table.size }, (_, transaction) => Number(table.outcome.get(transaction) === OK))
   for (let step = 0; step < table.role.length; step++)
     if (table.isCommittedRead(step)) hasCommitted[table.writerOf(table.version.get(step))] = 1
+  // A list shows the commits of all its elements' writers, and not only of the last one.
+  for (const key of keys.keys()) {
+    const longest = longestReadOf?.(initialVersion.get(key)) ?? NONE
+    if (longest !== NONE)
+      for (const element of table.versions.elementsOf(table.list.get(longest))) hasCommitted[table.writerOf(element)] = 1
+  }
   const isInstalled = (version: number): boolean =>
     table.role.get(writeStep.get(version)) === FINAL_WRITE && hasCommitted[table.writerOf(version)] === 1
   const predecessors = new Uint32Array(keyOf.length)

@@ -82,6 +82,11 @@ describe('list-append', () => {
       }).verdict.verdict
     expect([verdictOf('consistent-view'), verdictOf('snapshot-isolation')]).toEqual(['unknown', 'invalid'])
   })
+
+  test('an element inside a list shows that its writer committed, so the order of its unread appends is in doubt', () => {
+    const history = concurrent('info: append x 1; append y 2', 'append y 4; r x []; r y [2,4]; append x 5')
+    expect(check('list-append', history, 'cursor-stability').verdict).toMatchObject({ verdict: 'valid', notRuledOut: expect.anything() })
+  })
 })
 
 describe('rw-register', () => {
