@@ -114,3 +114,17 @@ test('an unlock of unknown outcome lets a later lease of unknown outcome end ear
   expect(verdict(given('c1', 1, 1, 1, 9), unlock, lock, isFree).verdict).toBe('valid')
   expect(verdict(given('c1', 1, 1, 1, 9), lock, isFree).verdict).toBe('invalid')
 })
+
+test('an unlock of unknown outcome frees a lease whose end would be too late for the next grant', () => {
+  const lock = (from: number, token: number): Told => ({ client: 'c1', f: 'lock', value: '8ms', at: [from, from + 1], facts: { token } })
+  const free: Told = { client: 'c2', f: 'holder', value: 'none', at: [11, 17], facts: { token: 1 } }
+  const told = [lock(8, 1), free, lock(12, 2)]
+  expect(verdict(...told).verdict).toBe('invalid')
+  expect(verdict(...told, { client: 'c1', f: 'unlock', at: [5, 7], type: 'info' }).verdict).toBe('valid')
+})
+
+test("on the service's clock, an unlock of unknown outcome cannot precede its lease", () => {
+  const told = [given('c1', 1, 1, 5_000, 9_000), { client: 'c1', f: 'unlock', at: [3, 4], type: 'info' }]
+  expect(verdict(...told, given('c2', 10, 2, 5_000, 9_000)).verdict).toBe('valid')
+  expect(verdict(...told, given('c2', 10, 2, 4_999, 9_000)).verdict).toBe('invalid')
+})

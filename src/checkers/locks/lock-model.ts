@@ -42,8 +42,8 @@ export class LockModel implements Model<LockState, LockStep> {
     this.#hasEarlierLease = hasEarlierLease
   }
 
-  keyOf({ token, holder, untilMs, latestUntilMs, nowMs }: LockState): string {
-    return `${token} ${holder} ${untilMs} ${latestUntilMs} ${nowMs}`
+  keyOf({ token, holder, fromMs, untilMs, latestUntilMs, nowMs }: LockState): string {
+    return `${token} ${holder} ${fromMs} ${untilMs} ${latestUntilMs} ${nowMs}`
   }
 
   *moves(state: LockState, { pending, now }: Moment<LockStep>): Iterable<LockMove> {
@@ -54,7 +54,7 @@ export class LockModel implements Model<LockState, LockStep> {
     if (lowest < state.token) return
     for (const step of pending.filter(({ token }) => token === lowest)) {
       const next = apply(state, step)
-      if (next !== null) yield { step, state: next }
+      if (next !== null && !isTooLate(next, pending)) yield { step, state: next }
       else for (const prepared of this.#prepare(state, step, now)) yield { step: null, state: prepared }
     }
   }
@@ -75,9 +75,9 @@ export class LockModel implements Model<LockState, LockStep> {
       if (operation.f === 'lock' && needsGrant && isCalled(client, owner ?? client) && mayLock(state, client, step.atMs))
         yield { ...withLeaseOf(state, operation, step), token: step.token, spent: state.spent.with(group) }
       if (state.holder !== client || (!needsEnd && operation.f !== 'renew')) continue
-      const changed = operation.f === 'unlock' ? { ...state, holder: null, untilMs: ALWAYS } : withLeaseOf(state, operation, step)
+      const changed = operation.f === 'unlock' ? unlocked(state, step, state.fromMs) : withLeaseOf(state, operation, step)
       // A grant of unknown outcome can also end earlier if the lease before it did.
-      const isShorter = needsEnd && (needsGrant || step.atMs < state.untilMs) && changed.untilMs < state.untilMs
+      const isShorter = needsEnd && changed.untilMs < state.untilMs
       const isLonger = !needsEnd && step.atMs >= state.latestUntilMs
       const token = operation.f === 'lock' ? state.token + 1 : state.token
       if ((isShorter || isLonger) && (operation.f !== 'lock' || token < step.token))
@@ -104,6 +104,11 @@ function withLeaseOf(state: LockState, operation: HistoryOperation, { isExact, a
   }
 }
 
+/** Whether the wait for a lease's end has passed the answer to a pending step. The lease must then have ended in another way. */
+function isTooLate({ nowMs }: LockState, pending: readonly LockStep[]): boolean {
+  return pending.some(({ kind, atMs }) => kind !== 'write' && atMs < nowMs)
+}
+
 function isCalled(client: string | null, name: string): boolean {
   return client === name || client === processLabel(name)
 }
@@ -114,7 +119,7 @@ function mayLock({ holder, untilMs }: LockState, client: string, atMs: number): 
 
 /** Returns null if the step's answer is impossible, and `state` itself if the step only observes it. */
 function apply(state: LockState, step: LockStep): LockState | null {
-  const { kind, token, client, isExact, atMs } = step
+  const { kind, token, client, atMs } = step
   if (kind === 'write') return token >= state.token ? state : null
   if (atMs < state.nowMs) return null
   if (kind === 'lock') return token > state.token && mayLock(state, client, atMs) ? granted(state, step) : null
@@ -122,7 +127,12 @@ function apply(state: LockState, step: LockStep): LockState | null {
   if (kind === 'refusal') return state
   if (kind === 'holder') return observeHolder(state, step)
   if ((state.holder !== client && state.holder !== ANYONE) || atMs >= state.latestUntilMs) return null
-  return kind === 'renew' ? granted(state, step) : { ...state, holder: null, untilMs: isExact ? atMs : ALWAYS }
+  return kind === 'renew' ? granted(state, step) : unlocked(state, step, atMs)
+}
+
+/** On the service's own clock, the next grant cannot precede `atMs`. */
+function unlocked(state: LockState, { isExact }: LockStep, atMs: number): LockState {
+  return { ...state, holder: null, untilMs: isExact ? atMs : ALWAYS }
 }
 
 function granted(state: LockState, { token, client, isExact, fromMs, untilMs }: LockStep): LockState {

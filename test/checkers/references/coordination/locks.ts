@@ -7,8 +7,7 @@ import { clientOf, LOCK_FAULTS, lockStore } from './lock-store.ts'
 
 interface Lease {
   readonly holder: string
-  /** The moment from which the lease counts, and its earliest end, on the history's clock. */
-  readonly fromMs: number
+  /** The earliest end on the history's clock. */
   readonly earliestEndMs: number
   /** The end on the service's clock, if an answer reported it. After a `renew` of unknown outcome, it is the latest end. */
   readonly untilMs: number | null
@@ -21,6 +20,8 @@ interface Lock {
   readonly token: number
   /** The last lease, even if it has expired. Null after an unlock. */
   readonly lease: Lease | null
+  /** The moment from which the last lease counted, on the history's clock. */
+  readonly fromMs: number
   /** The earliest moment at which the last operation can have taken effect, on the history's clock. */
   readonly nowMs: number
   /** On the service's clock: the start of the last lease or its unlock, and the earliest moment of a grant of unknown outcome. */
@@ -51,7 +52,7 @@ function onceFree(lock: Lock, operation: HistoryOperation): Lock[] {
 
 function leased(lock: Lock, operation: HistoryOperation, token: number): Lock {
   const { invoke, outcome } = operation
-  const fromMs = outcome === 'info' ? Math.max(msOf(invoke), lock.lease?.fromMs ?? 0) : msOf(invoke)
+  const fromMs = outcome === 'info' ? Math.max(msOf(invoke), lock.fromMs) : msOf(invoke)
   const earliestEndMs = fromMs + durationOf(invoke) - TICK_MS
   const reportedEndMs = reported(operation, 'untilMs')
   // A `renew` takes effect only before the end of the lease that it extends.
@@ -59,15 +60,19 @@ function leased(lock: Lock, operation: HistoryOperation, token: number): Lock {
   const untilMs = reportedEndMs ?? renewedEndMs
   const serviceFromMs = reported(operation, 'atMs') ?? Math.max(lock.serviceFromMs, lock.serviceNowMs)
   const serviceEndMs = reportedEndMs ?? serviceFromMs + durationOf(invoke)
-  return { ...lock, token, serviceFromMs, lease: { holder: clientOf(invoke), fromMs, earliestEndMs, untilMs, serviceEndMs } }
+  return { ...lock, token, fromMs, serviceFromMs, lease: { holder: clientOf(invoke), earliestEndMs, untilMs, serviceEndMs } }
 }
 
 /** A grant of unknown outcome has a token that some answer shows, or else the next one, which leaves the most room for later grants. */
 function grant(lock: Lock, operation: HistoryOperation, shownTokens: readonly number[]): Lock[] {
   const tokens = operation.outcome === 'ok' ? [factOf(operation, 'token')] : [...new Set([lock.token + 1, ...shownTokens])]
   if (lock.lease === null && (reported(operation, 'atMs') ?? lock.serviceFromMs) < lock.serviceFromMs) return []
+  // A grant of unknown outcome follows the unlock before it.
+  const since = lock.lease === null && operation.outcome === 'info' ? { serviceNowMs: Math.max(lock.serviceNowMs, lock.serviceFromMs) } : {}
   const ready = lock.lease?.holder === clientOf(operation.invoke) ? [lock] : onceFree(lock, operation)
-  return ready.flatMap((free) => tokens.filter((token) => token > lock.token).map((token) => leased(free, operation, token)))
+  return ready.flatMap((free) =>
+    tokens.filter((token) => token > lock.token).map((token) => leased({ ...free, ...since }, operation, token)),
+  )
 }
 
 function step(lock: Lock, operation: HistoryOperation, shownTokens: readonly number[]): Lock[] {
@@ -93,7 +98,7 @@ function matters({ f, outcome }: HistoryOperation): boolean {
 function hasExecution(operations: readonly HistoryOperation[]): boolean {
   const shownTokens = operations.flatMap((operation) => reported(operation, 'token') ?? [])
   const reportsTimes = operations.some((operation) => reported(operation, 'atMs') !== null)
-  const start = { reportsTimes, token: 0, lease: null, nowMs: 0, serviceFromMs: 0, serviceNowMs: 0 }
+  const start = { reportsTimes, token: 0, lease: null, fromMs: 0, nowMs: 0, serviceFromMs: 0, serviceNowMs: 0 }
   return possible<Lock>(operations.filter(matters), start, (lock, operation) => {
     if ((reported(operation, 'atMs') ?? Number.POSITIVE_INFINITY) < lock.serviceNowMs) return []
     const { invoke, completion, outcome } = operation
