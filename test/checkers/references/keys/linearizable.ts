@@ -4,7 +4,7 @@ import type { Ask, Store } from '../generated-histories.ts'
 import { attempted, possible, type Reference, resultOf, succeeded } from '../reference.ts'
 import { byKey, keyspace, type Operations } from './keyspace.ts'
 import { REGISTER_FAULTS, type RegisterOptions, registerStore } from './register-store.ts'
-import { expectedBy, READS, textOf, UPDATES, type Value, valueAfter, WRITES } from './values.ts'
+import { expectedBy, isNumber, READS, textOf, UPDATES, type Value, valueAfter, WRITES } from './values.ts'
 
 interface Rules extends RegisterOptions {
   readonly name?: string
@@ -40,7 +40,10 @@ function hasExecution(operations: Operations, rules: Rules): boolean {
     if (outcome === 'fail') return differs && (rules.refusal === 'mismatch' || completion?.was === held) ? [held] : []
     const after = valueAfter(held, f, invoke.value)
     if (differs || after === undefined) return []
-    return showing.includes(operation) && textOf(resultOf(operation)) !== after ? [] : [after]
+    if (!showing.includes(operation)) return [after]
+    const shown = textOf(resultOf(operation))
+    const isSameNumber = (f === 'add' || f === 'mul') && shown !== null && isNumber(shown) && String(BigInt(shown)) === after
+    return shown === after || isSameNumber ? [shown] : []
   }
   const judged = new Set([...attempted(operations, ...WRITES), ...showing, ...refusals(operations, rules)])
   return byKey([...judged]).every((ofKey) => possible(ofKey, rules.initial ?? null, effect))

@@ -73,14 +73,15 @@ function hasExecutionFor(key: string, operations: readonly HistoryOperation[]): 
     const { [String(operation.invoke.node)]: own, ...others } = state.nodes
     if (offset === undefined) return own === undefined ? [state] : []
     const least = Math.min(own?.latest ?? 0, ...Object.values(others).map(({ lowest }) => lowest))
-    // The offset may also be on its way up to a commit that overlaps the listing.
-    const isRising = polls.some(({ begin, end }) => begin < operation.end && operation.begin < end)
-    return (isRising || least <= offset) && offset <= state.committed + 1 ? [state] : []
+    return least <= offset ? [state] : []
   }
   // Maelstrom takes a message for lost if the final phase does not return it, even if its polls fail.
   const finalBegin = succeeded(operations, 'assign').findLast(({ invoke }) => invoke.final)?.begin ?? -1
   if (sends.some((one) => one.end < finalBegin && !polled.some(([, message]) => message === requestOf(one)[2]))) return false
-  return possible<State>([...sends, ...polls, ...listings], { log: [], committed: -1, nodes: {} }, (state, operation) => {
+  // An offset may be on its way up to a commit that overlaps the listing, so its upper bound is tested at a moment of its own.
+  const ceilings = listings.map((listing) => ({ ...listing, f: 'ceiling', begin: listing.begin + 0.5 }))
+  return possible<State>([...sends, ...polls, ...listings, ...ceilings], { log: [], committed: -1, nodes: {} }, (state, operation) => {
+    if (operation.f === 'ceiling') return (listedBy(operation)[key] ?? 0) <= state.committed + 1 ? [state] : []
     if (operation.f === 'assign') return list(state, operation)
     return operation.f === 'send' ? send(state, operation) : poll(state, operation)
   })

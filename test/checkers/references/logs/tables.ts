@@ -64,11 +64,14 @@ function cellsOf(read: HistoryOperation, plate: string): string[] {
 /** Each read is judged by itself. */
 function explains(layout: Layout, read: HistoryOperation, plate: string, writes: readonly HistoryOperation[]): boolean {
   const inserts = writes.filter(({ f }) => f === 'insert')
+  // An update that precedes every acknowledged insert shows that the row may be from an earlier run.
+  const insertedFrom = Math.min(...succeeded(inserts, 'insert').map(({ begin }) => begin))
+  const mayBeOlder = writes.some(({ f, end }) => f === 'update' && end <= insertedFrom)
   return possible<Stored>([...writes, read], null, (stored, operation) => {
-    if (operation !== read) return afterWrite(stored, operation, !inserts.some(({ begin }) => begin < operation.end))
+    if (operation !== read) return afterWrite(stored, operation, mayBeOlder)
     if (inserts.length === 0) return showsOlderRow(read, plate, stored) ? [stored] : []
-    if (stored !== null && Object.keys(stored.inserted).length === 0) return []
     const row = stored && { ...stored.inserted, ...stored.updated }
+    if (row !== null && Object.keys(EMPTY_ROW).some((column) => !(column in row))) return []
     return !Object.values(row ?? {}).includes('both') && shows(layout, read, plate, row) ? [stored] : []
   })
 }
