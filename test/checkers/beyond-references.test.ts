@@ -6,6 +6,7 @@ import { checkers } from '../../src/checkers/registry.ts'
 import { comparableValue } from '../../src/checkers/transactions/recorded/key-accesses.ts'
 import { EARLIER_RUN_CLIENT } from '../../src/history/earlier-run-writes.ts'
 import type { HistoryEvent } from '../../src/history/event-types.ts'
+import { script } from './history-dsl.ts'
 import { LabHistory } from './transactions/lab-history.ts'
 import { lineageScript } from './versions/lineage-history-dsl.ts'
 
@@ -60,4 +61,21 @@ test.each([
     ['invoke', end].map((type, half) => ({ process: 0, type, f, key, value, time: 2 * at + half })),
   )
   expect(historyFileModels.get('counter').check(history, { timeMs: Number.POSITIVE_INFINITY, configurations: 1 }).verdict).toBe(verdict)
+})
+
+test.each([
+  [['2', '21'], 'valid'],
+  [['2', '2'], 'unknown'],
+  [['2', '21', '3'], 'invalid'],
+])('an add and an append of 1, both of unknown outcome, and the events %j make a watch %s', (values, verdict) => {
+  const events = values.map((value, at) => ({ revision: at + 1, key: 'x', value }))
+  const history = script('c1 add 1 @ 0-\nc2 append 1 @ 1-\nc3 watch @ 5-6')
+  const answered = history.map((event) => (event.type === 'ok' ? { ...event, value: [{ start: 1 }, { events }] } : event))
+  expect(verdictOf('watches', answered)).toBe(verdict)
+})
+
+test('a cas that keeps the value does not conflict with another, so the witness needs the del', () => {
+  const history = script('c1 put 1 @ 1-2\nc2 del @ 3-5\nc1 cas 1 2 @ 4-7\nc2 cas 1 1 @ 6-8')
+  const { witness } = checkers.get('linearizable').check(history, { timeMs: Number.POSITIVE_INFINITY, configurations: 100_000 })
+  expect(verdictOf('linearizable', witness)).toBe('invalid')
 })

@@ -152,6 +152,7 @@ function explainDoubleCas(context: ViolationContext): Explanation | null {
   const second = table.kind(last) === 'swap' ? last : writerOf(context, table.required(last))
   if (second === undefined || table.kind(second) !== 'swap') return null
   const from = table.required(second)
+  if (table.after(second) === from) return null
   const first = others.find((row) => row !== second && !table.isOpen(row) && table.kind(row) === 'swap' && table.required(row) === from)
   if (first === undefined) return null
   const writers = selectRows(others, (row) => mayWrite(table, row, from))

@@ -123,17 +123,23 @@ function judgeOrigins(watches: readonly RecordedWatch[], writes: readonly Record
       if (other !== undefined && other.event.value !== event.value)
         return wrong(`but the change at that revision was ${describeEvent(other.event)}`, other.operation)
       if (other !== undefined) return other.operation.begin < operation.end ? EXPLAINED : wrong('which no client had written')
-      const isComputable = computing
-        .get(event.key)
-        ?.some((write) => write.operation.begin < operation.end && mayCompute(write, event.value))
-      const sources = (isComputable ? [event.value, undefined] : [event.value]).map(
-        (value) => unplaced.get(sourceId(event.key, value)) ?? [],
-      )
-      const source = sources.find(([first]) => first !== undefined && first.operation.begin < operation.end)?.shift()
       known.set(idOf(event), { event, operation })
-      return source === undefined ? wrong('which no client had written') : EXPLAINED
+      const isEarlier = (write: RecordedWrite): boolean => write.operation.begin < operation.end
+      const fits = (write: RecordedWrite): boolean => isEarlier(write) && mayCompute(write, event.value)
+      const unused = unplaced.get(sourceId(event.key, undefined)) ?? []
+      if (removeFirst(unplaced.get(sourceId(event.key, event.value)) ?? [], isEarlier) || removeFirst(unused, fits)) return EXPLAINED
+      // An earlier event may have used this event's write, although an unused one fits it too.
+      if (!unused.some(isEarlier) || !computing.get(event.key)?.some(fits)) return wrong('which no client had written')
+      return undecided(`${describeWatch(watch)} got ${describeEvent(event)}, and it is not known which write made which event`)
     },
   )
+}
+
+/** Returns whether there was a write to remove. */
+function removeFirst(writes: RecordedWrite[], fits: (write: RecordedWrite) => boolean): boolean {
+  const at = writes.findIndex(fits)
+  if (at !== -1) writes.splice(at, 1)
+  return at !== -1
 }
 
 /** Whether a write whose result is not recorded can have given its key this value. */
