@@ -63,9 +63,11 @@ function explainsLastRead(ofKey: Operations, freedom: Freedom): boolean {
   return possible([...writes.flatMap((write) => stepsOf(write, freedom, shown)), read], null, effect)
 }
 
-/** Whether the last read needs a repeated add, and a lost one of the other sign would give it too. */
+/** Whether the last read needs a repeated add, and a lost one of the other sign since the last overwrite would give it too. */
 function mayHideLostAdd(ofKey: Operations): boolean {
-  const signs = new Set(attempted(ofKey, 'add').map(({ invoke }) => Math.sign(Number(invoke.value))))
+  const overwrites = succeeded(ofKey, 'put', 'write', 'del', 'cas')
+  const adds = attempted(ofKey, 'add').filter((add) => isResent(add) || overwrites.every(({ begin }) => begin < add.end))
+  const signs = new Set(adds.map(({ invoke }) => Math.sign(Number(invoke.value))))
   return signs.has(1) && signs.has(-1) && explainsLastRead(ofKey, 'lost adds')
 }
 
