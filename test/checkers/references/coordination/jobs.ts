@@ -29,6 +29,8 @@ interface Job {
 interface Queue {
   readonly jobs: readonly Job[]
   readonly receipts: readonly string[]
+  /** The latest time that a `done` has reported. It is kept only where the order must follow the service's clock. */
+  readonly doneMs?: number
 }
 
 const UNTOUCHED = { isDone: false, receipt: null, untilMs: 0, freeMs: 0, hiding: null, isOverlooked: false }
@@ -38,7 +40,7 @@ const open = ({ jobs }: Queue): Job[] => jobs.filter(({ isDone }) => !isDone)
 
 function changed(queue: Queue, job: Job, change: Partial<Job>, ...receipts: string[]): Queue {
   const jobs = queue.jobs.map((other) => (other === job ? { ...job, ...change } : other))
-  return { jobs, receipts: [...queue.receipts, ...receipts].sort() }
+  return { ...queue, jobs, receipts: [...queue.receipts, ...receipts].sort() }
 }
 
 function mayHaveId({ jobs }: Queue, job: Job, id: number): boolean {
@@ -71,6 +73,7 @@ function deliverUnseen(queue: Queue, { invoke }: HistoryOperation, mayHaveBounds
 
 function findEmpty(queue: Queue, operation: HistoryOperation, mayOverlook: boolean): Queue[] {
   const atMs = factOf(operation, 'atMs')
+  if (atMs < (queue.doneMs ?? Number.NEGATIVE_INFINITY)) return []
   const jobs = queue.jobs.map((job): Job => {
     if (job.isDone || atMs < job.freeMs) return job
     const missed = { ...job, unseenSince: job.isAcknowledged ? Math.max(operation.begin, job.unseenSince ?? 0) : null }
@@ -108,13 +111,14 @@ function count(queue: Queue, operation: HistoryOperation): Queue[] {
 }
 
 /** Whether there is an execution that delivers every overlooked job, and leaves the jobs as `endsWell` demands. */
-function runs(operations: readonly HistoryOperation[], endsWell: (jobs: readonly Job[]) => boolean): boolean {
+function runs(operations: readonly HistoryOperation[], endsWell: (jobs: readonly Job[]) => boolean, followsClock = false): boolean {
   // Only a delivery tells the service's own times from the ledger's bounds.
   const mayOverlook = !operations.some((operation) => has(operation, 'receipt') && !has(operation, 'freeMs'))
   const hasBounds = operations.some((operation) => has(operation, 'freeMs'))
   const step = (queue: Queue, operation: HistoryOperation): Queue[] => {
     if (operation.f === 'push') return push(queue, operation)
-    if (operation.f === 'done') return finish(queue, operation, hasBounds)
+    const doneMs = Math.max(queue.doneMs ?? 0, factOf(operation, 'atMs') || 0)
+    if (operation.f === 'done') return finish(followsClock ? { ...queue, doneMs } : queue, operation, hasBounds)
     if (operation.f === 'queue') return count(queue, operation)
     if (operation.outcome === 'info') return deliverUnseen(queue, operation, mayOverlook)
     return has(operation, 'receipt') ? deliver(queue, operation) : findEmpty(queue, operation, mayOverlook)
@@ -142,6 +146,8 @@ export const JOBS: readonly Reference[] = [true, false].map((reportsTimes) => ({
   faults: JOB_FAULTS.filter((fault) => reportsTimes || fault !== 'receipt reuse'),
   store: (random, fault) => jobStore(random, fault, reportsTimes),
   hasExecution,
+  // The service's times can show that a job was hidden before its `done`, although the requests overlap.
+  breaksStricterRule: (operations) => !runs(operations, () => true, true),
   // An edit can leave a `done` whose receipt only a take of unknown outcome explains.
   maxUnknown: 0.02,
   lacksEvidence,

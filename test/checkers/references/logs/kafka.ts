@@ -68,23 +68,25 @@ function hasExecutionFor(key: string, operations: readonly HistoryOperation[]): 
     const isDrain = operation.invoke.final === true && key in polledBy(operation)
     return String(isDrain ? rest : rest.slice(0, entries.length)) === String(entries) ? [commit(entries)] : []
   }
-  const list = (state: State, operation: HistoryOperation): State[] => {
+  const floor = (state: State, operation: HistoryOperation): State[] => {
     const offset = listedBy(operation)[key]
     const { [String(operation.invoke.node)]: own, ...others } = state.nodes
     if (offset === undefined) return own === undefined ? [state] : []
     const least = Math.min(own?.latest ?? 0, ...Object.values(others).map(({ lowest }) => lowest))
     return least <= offset ? [state] : []
   }
+  const ceiling = (state: State, operation: HistoryOperation): State[] =>
+    (listedBy(operation)[key] ?? 0) <= state.committed + 1 ? [state] : []
   // Maelstrom takes a message for lost if the final phase does not return it, even if its polls fail.
   const finalBegin = succeeded(operations, 'assign').findLast(({ invoke }) => invoke.final)?.begin ?? -1
   if (sends.some((one) => one.end < finalBegin && !polled.some(([, message]) => message === requestOf(one)[2]))) return false
-  // An offset may be on its way up to a commit that overlaps the listing, so its upper bound is tested at a moment of its own.
-  const ceilings = listings.map((listing) => ({ ...listing, f: 'ceiling', begin: listing.begin + 0.5 }))
-  return possible<State>([...sends, ...polls, ...listings, ...ceilings], { log: [], committed: -1, nodes: {} }, (state, operation) => {
-    if (operation.f === 'ceiling') return (listedBy(operation)[key] ?? 0) <= state.committed + 1 ? [state] : []
-    if (operation.f === 'assign') return list(state, operation)
-    return operation.f === 'send' ? send(state, operation) : poll(state, operation)
-  })
+  // A commit that is under way may show in one listing and not in the next, so each bound gets an order of its own.
+  return [floor, ceiling].every((list) =>
+    possible<State>([...sends, ...polls, ...listings], { log: [], committed: -1, nodes: {} }, (state, operation) => {
+      if (operation.f === 'assign') return list(state, operation)
+      return operation.f === 'send' ? send(state, operation) : poll(state, operation)
+    }),
+  )
 }
 
 export const kafka: Reference = {
