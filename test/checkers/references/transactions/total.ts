@@ -23,6 +23,8 @@ export const constantTotal: Reference = {
   store: bank,
   // The final reads count only if they show one moment, which a transfer of unknown outcome prevents.
   isInexact: true,
+  // An edit can remove the transfer whose version every total shows. The balances then do not tell whether a total follows the deposits.
+  maxUnknown: 0.0005,
   /** A witness that lacks a deposit leaves the sum open, so it must then show two sums that differ. */
   hasExecution(operations) {
     const deposits = succeeded(operations, 'put').filter(({ key, invoke }) => key !== 'other' && invoke.txn === undefined)
