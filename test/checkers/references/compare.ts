@@ -52,7 +52,7 @@ export function compare(reference: Reference, check: Check, histories: number, r
     result.violations += Number(!hasExecution)
     result.passes += Number(verdict === 'valid')
     result.unknown += Number(verdict === 'unknown')
-    result.givenUp += Number(verdict === 'unknown' && !lacksEvidence)
+    result.givenUp += Number(verdict === 'unknown' && !lacksEvidence && !reference.mayBeUnknown?.(operations))
     result.notRuledOut += Number(verdict === 'valid' && !hasExecution)
   }
   return result

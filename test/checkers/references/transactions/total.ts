@@ -24,7 +24,12 @@ export const constantTotal: Reference = {
   // The final reads count only if they show one moment, which a transfer of unknown outcome prevents.
   isInexact: true,
   // An edit can remove the transfer whose version every total shows. The balances then do not tell whether a total follows the deposits.
-  maxUnknown: 0.0005,
+  mayBeUnknown(operations) {
+    const written = succeeded(operations, 'put', 'pay').map(({ completion }) => completion?.facts?.version)
+    const showsUnwritten = ({ completion }: HistoryOperation): boolean =>
+      ACCOUNTS.some((key) => !written.includes(completion?.facts?.[`version:${key}`]))
+    return unanswered(operations).length === 0 && succeeded(operations, 'total').every(showsUnwritten)
+  },
   /** A witness that lacks a deposit leaves the sum open, so it must then show two sums that differ. */
   hasExecution(operations) {
     const deposits = succeeded(operations, 'put').filter(({ key, invoke }) => key !== 'other' && invoke.txn === undefined)
