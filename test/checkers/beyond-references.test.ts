@@ -65,6 +65,8 @@ test.each([
 
 test.each([
   [['2', '21'], 'valid'],
+  [['21', '22'], 'valid'],
+  [['11', 'a1'], 'unknown'],
   [['2', '2'], 'unknown'],
   [['2', '21', '3'], 'invalid'],
 ])('an add and an append of 1, both of unknown outcome, and the events %j make a watch %s', (values, verdict) => {

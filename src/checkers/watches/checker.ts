@@ -104,8 +104,10 @@ function judgeOrder(watch: RecordedWatch): Judgement {
 /** Each event must be one that its watch asked for, and have a write of its own. Adds the events to `known`. */
 function judgeOrigins(watches: readonly RecordedWatch[], writes: readonly RecordedWrite[], known: Map<string, KnownEvent>): Judgement {
   const sourceId = (key: string, value: RecordedWrite['value']): string => JSON.stringify(value === undefined ? [key] : [key, value])
+  // Appends are tried first, because an append fits few values and an add fits any number.
+  const rank = ({ operation }: RecordedWrite): number => Number(operation.f !== 'append')
   const unplaced = groupBy(
-    writes.filter(({ revision, value }) => revision === undefined || value === undefined),
+    writes.filter(({ revision, value }) => revision === undefined || value === undefined).sort((a, b) => rank(a) - rank(b)),
     ({ key, value }) => sourceId(key, value),
   )
   const computing = groupBy(
