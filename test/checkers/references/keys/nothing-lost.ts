@@ -41,11 +41,17 @@ function asNumber(text: Value): Value {
   return text !== null && isNumber(text) ? String(BigInt(text)) : text
 }
 
+/** The changes of these kinds that no overwrite has certainly replaced. A copy of a resent one may arrive at any time. */
+function unreplaced(ofKey: Operations, ...kinds: readonly string[]): Operations {
+  const overwrites = succeeded(ofKey, 'put', 'write', 'del', 'cas').filter(({ end }) => end < (lastReadOf(ofKey)?.begin ?? 0))
+  return attempted(ofKey, ...kinds).filter((change) => isResent(change) || overwrites.every(({ begin }) => begin < change.end))
+}
+
 function explainsLastRead(ofKey: Operations, freedom: Freedom): boolean {
   const read = lastReadOf(ofKey)
   if (read === undefined) return true
   const writes = attempted(ofKey, ...WRITES)
-  const isNumeric = attempted(ofKey, 'add', 'mul').length > 0 && attempted(ofKey, 'append').length === 0
+  const isNumeric = unreplaced(ofKey, 'add', 'mul').length > 0 && attempted(ofKey, 'append').length === 0
   const shown = [resultOf(read)].flat().map((value) => (isNumeric ? asNumber(textOf(value)) : textOf(value)))
   if (shown.length > 1 && !shown.every((sibling) => isWritten(sibling, writes, read))) return false
   const matters = mayLeadTo(shown, writes)
@@ -65,9 +71,7 @@ function explainsLastRead(ofKey: Operations, freedom: Freedom): boolean {
 
 /** Whether the last read needs a repeated add, and a lost one of the other sign since the last overwrite would give it too. */
 function mayHideLostAdd(ofKey: Operations): boolean {
-  const overwrites = succeeded(ofKey, 'put', 'write', 'del', 'cas')
-  const adds = attempted(ofKey, 'add').filter((add) => isResent(add) || overwrites.every(({ begin }) => begin < add.end))
-  const signs = new Set(adds.map(({ invoke }) => Math.sign(Number(invoke.value))))
+  const signs = new Set(unreplaced(ofKey, 'add').map(({ invoke }) => Math.sign(Number(invoke.value))))
   return signs.has(1) && signs.has(-1) && explainsLastRead(ofKey, 'lost adds')
 }
 
