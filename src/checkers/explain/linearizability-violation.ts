@@ -152,6 +152,7 @@ function explainDoubleCas(context: ViolationContext): Explanation | null {
   const second = table.kind(last) === 'swap' ? last : writerOf(context, table.required(last))
   if (second === undefined || table.kind(second) !== 'swap') return null
   const from = table.required(second)
+  // A cas that leaves the value as it was lets another one succeed from the same value.
   if (table.after(second) === from) return null
   const first = others.find((row) => row !== second && !table.isOpen(row) && table.kind(row) === 'swap' && table.required(row) === from)
   if (first === undefined) return null

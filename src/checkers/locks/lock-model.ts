@@ -104,7 +104,7 @@ function withLeaseOf(state: LockState, operation: HistoryOperation, { isExact, a
   }
 }
 
-/** Whether the wait for a lease's end has passed the answer to a pending step. The lease must then have ended in another way. */
+/** Whether a pending step was answered before `nowMs`, so that no execution can go on from this state. */
 function isTooLate({ nowMs }: LockState, pending: readonly LockStep[]): boolean {
   return pending.some(({ kind, atMs }) => kind !== 'write' && atMs < nowMs)
 }
