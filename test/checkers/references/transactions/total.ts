@@ -23,13 +23,8 @@ export const constantTotal: Reference = {
   store: bank,
   // The final reads count only if they show one moment, which a transfer of unknown outcome prevents.
   isInexact: true,
-  // An edit can remove the transfer whose version every total shows. The balances then do not tell whether a total follows the deposits.
-  mayBeUnknown(operations) {
-    const written = succeeded(operations, 'put', 'pay').map(({ completion }) => completion?.facts?.version)
-    const showsUnwritten = ({ completion }: HistoryOperation): boolean =>
-      ACCOUNTS.some((key) => !written.includes(completion?.facts?.[`version:${key}`]))
-    return unanswered(operations).length === 0 && succeeded(operations, 'total').every(showsUnwritten)
-  },
+  // An edit can remove or delay the transfer whose version a total shows. The balances alone do not tell whether it follows the deposits.
+  mayBeUnknown: (operations) => succeeded(operations, 'total').some((total) => showsUnwrittenVersion(total, operations)),
   /** A witness that lacks a deposit leaves the sum open, so it must then show two sums that differ. */
   hasExecution(operations) {
     const deposits = succeeded(operations, 'put').filter(({ key, invoke }) => key !== 'other' && invoke.txn === undefined)
@@ -41,6 +36,12 @@ export const constantTotal: Reference = {
     const hasFinalSum = succeeded(operations, 'get').length === ACCOUNTS.length && unanswered(operations).length === 0
     return succeeded(operations, 'total').length === 0 && !hasFinalSum
   },
+}
+
+function showsUnwrittenVersion({ completion, end }: HistoryOperation, operations: readonly HistoryOperation[]): boolean {
+  const begun = operations.filter(({ begin }) => begin < end)
+  const written = succeeded(begun, 'put', 'pay').map((write) => write.completion?.facts?.version)
+  return unanswered(begun).length === 0 && ACCOUNTS.some((key) => !written.includes(completion?.facts?.[`version:${key}`]))
 }
 
 function unanswered(operations: readonly HistoryOperation[]): Transfer[] {
