@@ -13,7 +13,7 @@ const CALM = { reducedMotion: 'reduce' } as const
 const fileOf = (release: string): string => join(RELEASES, release, 'stored', 'page.json')
 const releases = readdirSync(RELEASES).filter((release) => existsSync(fileOf(release)))
 /** The first release with a page, and the latest one. */
-const IN_CI = ['92cc8804', '4a9cd0ab']
+const IN_CI = ['92cc8804', '840f1d07']
 
 describeInChromium("today's page", (visit) => {
   let url: string
