@@ -14,7 +14,7 @@ import { nearestWord } from './language/spelling-suggestions.ts'
 import { loadRecordedRun, modeToResume, type RecordedRun } from './resume/recorded-run-loader.ts'
 import { settingsForResume } from './resume/resume-settings.ts'
 import { labComputer } from './run/host/lab-computer.ts'
-import { optionsFromSettings } from './run/options-from-settings.ts'
+import { earlierSettings, optionsFromSettings } from './run/options-from-settings.ts'
 import type { RunOptions } from './run/run-options.ts'
 import { UsageError } from './usage-error.ts'
 
@@ -36,6 +36,8 @@ export interface LabRequest {
   readonly patience?: number
   /** See `RunOptions.realTime`. */
   readonly realTime?: boolean | undefined
+  /** See `RunOptions.hasEarlierDefaults`. */
+  readonly hasEarlierDefaults?: boolean | undefined
   /** Whether `splitbrain top` may attach. Defaults to true. */
   readonly attach?: boolean
   readonly course?: Course
@@ -66,6 +68,7 @@ export function runOptionsOf(
   const given = Object.entries({ ...request.settings, ...settingsOfApp(request.app) }).map(
     ([name, value]): SettingChange => ({ name, value }),
   )
+  given.unshift(...earlierSettings(mode, request.hasEarlierDefaults))
   if (request.nodes !== undefined) given.push({ name: 'nodes', value: String(request.nodes) })
   if (request.seed !== undefined) given.push({ name: 'seed', value: String(request.seed) })
   return {
@@ -74,6 +77,7 @@ export function runOptionsOf(
     baseDir: request.baseDir ?? process.cwd(),
     patience: request.patience ?? 1,
     realTime: request.realTime,
+    hasEarlierDefaults: request.hasEarlierDefaults,
     attach: request.attach ?? true,
     // The code that runs lab files is imported on first use, to keep start-up short.
     services: { course: request.course, runLabFile: async (...args) => (await import('./suites/run-labs.ts')).runLabFile(...args) },

@@ -1,9 +1,12 @@
 /** Reads a schedule file, and loads the mode that it names. */
+import { earlierDefaultsOf } from '../protocol/earlier-defaults.ts'
 import { usesProtocolApi } from '../protocol/machine-mode.ts'
+import type { Settings } from '../protocol/mode.ts'
 import { DEFAULT_CLOCK_SPREAD_MS, defaultSettings } from '../sim/runner/scenario.ts'
 import { readScheduleFile } from '../sim/schedule/saved-schedule.ts'
+import type { Schedule } from '../sim/schedule/schedule.ts'
 import { type ParsedScheduleFile, ScheduleFileError } from '../sim/schedule/schedule-file.ts'
-import type { SimulatedMode } from '../sim/simulation.ts'
+import { drawSimTest, type SimulatedMode } from '../sim/simulation.ts'
 import { ModeLoadError } from './load-mode.ts'
 import { loadSimulatedMode } from './load-simulation.ts'
 import { isModePath } from './mode-path.ts'
@@ -33,14 +36,23 @@ export async function loadSchedule(fileOrFolder: string, overrides: ScheduleOver
     throw new ScheduleFileError(
       `${file}: unknown bug "${bug}" for ${mode.name} mode. To run without a deliberate bug, write "bug none" in the file`,
     )
-  const { settings } = parsed.schedule.changes ?? {}
+  const settings = settingsOf(mode, parsed.schedule)
   const changes = {
     // A file without these lines is from before the rules changed, and before some seeds had equal clocks.
     ...(usesProtocolApi(mode) && { livenessRules: 1 as const, clockSpreadMs: DEFAULT_CLOCK_SPREAD_MS }),
     ...parsed.schedule.changes,
-    // A setting that the protocol has gained since the file was saved takes its default.
-    ...(settings !== undefined && { settings: { ...defaultSettings(mode), ...settings } }),
+    ...(settings !== undefined && { settings }),
   }
   const schedule = Object.keys(changes).length === 0 ? parsed.schedule : { ...parsed.schedule, changes }
   return { ...parsed, schedule, file, mode, bug, namesFile: isModePath(parsed.mode) }
+}
+
+/**
+ * Completes the file's settings. A setting that the protocol has gained since the file was saved takes its earlier value, or else its
+ * default. Returns undefined if the seed can choose them all.
+ */
+function settingsOf(mode: SimulatedMode, { seed, changes }: Schedule): Settings | undefined {
+  const earlier = earlierDefaultsOf(mode)
+  if (changes?.settings !== undefined) return { ...defaultSettings(mode), ...earlier, ...changes.settings }
+  return Object.keys(earlier).length === 0 ? undefined : { ...drawSimTest(mode, seed, changes).scenario.settings, ...earlier }
 }

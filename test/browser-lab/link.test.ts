@@ -19,14 +19,16 @@ const recording = fc
       fc.record({ lesson: line }),
     ),
     fc.array(fc.tuple(input, fc.nat(50))),
+    fc.constantFrom(['0.3.0-1a2b3c4d', true], ['0.8.0-1a2b3c4d', true], ['0.8.0-1a2b3c4d', false], ['0.70.0-1a2b3c4d', false]),
   )
-  .map(([setup, steps]) => {
+  .map(([setup, steps, [build, hasEarlierDefaults]]) => {
     let atMs = 0
     const inputs = steps.map(([one, ticks]) => {
       atMs += ticks * TICK_MS
       return { ...one, atMs }
     })
-    return { setup: { ...setup }, inputs, untilMs: atMs + TICK_MS, origin: { build: '0.3.0-1a2b3c4d', hash: '0123456789abcdef' } }
+    const origin = { build, hash: '0123456789abcdef' }
+    return { setup: { ...setup, ...(hasEarlierDefaults && { hasEarlierDefaults }) }, inputs, untilMs: atMs + TICK_MS, origin }
   })
 
 describe('a link', () => {

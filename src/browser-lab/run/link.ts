@@ -24,6 +24,9 @@ const SETTING = /^[a-z][\w-]{0,60}$/i
 const CONTROL = /[\p{Cc}\u2028\u2029]/u
 const CUT_SHORT = 'The link is incomplete or damaged. Ask for the whole link'
 const PICTURE_ALONE = 'view=picture'
+/** A run that one of these builds began keeps its defaults. If a later build continues it, its link says so in a field. */
+const EARLIER_BUILD = /^0\.[0-7]\./
+const EARLIER_DEFAULTS = { defaults: '0.7' } as const
 const LAB_FIELDS: readonly string[] = ['mode', 'lesson']
 /** The fields that only a recorded run has. A free lab has no lesson keys, so `retry` can be a mode's setting, as it is in gfs mode. */
 const RUN_FIELDS: readonly string[] = ['do', 'cancel', 'until', 'build', 'hash']
@@ -40,7 +43,9 @@ export function linkOf({ setup, inputs, untilMs, origin }: Recording): string {
     fields.append(input.type, `${input.atMs}${argument}`)
   }
   const settings = 'mode' in setup ? setup.settings : undefined
-  const rest = origin === undefined ? settings : { until: String(untilMs), ...settings, build: origin.build, hash: origin.hash }
+  const defaults = setup.hasEarlierDefaults && !EARLIER_BUILD.test(origin?.build ?? '') && EARLIER_DEFAULTS
+  const rest =
+    origin === undefined ? settings : { until: String(untilMs), ...settings, ...defaults, build: origin.build, hash: origin.hash }
   for (const [name, value] of Object.entries(rest ?? {})) fields.append(name, value)
   return fields.toString().replaceAll('%3A', ':').replaceAll('%2F', '/')
 }
@@ -82,7 +87,14 @@ export function parseLink(fragment: string): Recording {
   if (fields.length > LIMITS.inputs) throw new Refused(`The link has over ${LIMITS.inputs} commands, which is the page's limit`)
   const inputs = fields.map(inputOf)
   if (inputs.some(({ atMs }, at) => atMs >= untilMs || atMs < (inputs[at - 1]?.atMs ?? 0))) throw new Refused(CUT_SHORT)
-  return { setup: withSettings(lab, settings), inputs, untilMs, origin: { build, hash } }
+  const own = settings.filter(([name, value]) => name !== 'defaults' || value !== EARLIER_DEFAULTS.defaults)
+  const hasEarlierDefaults = own.length < settings.length || EARLIER_BUILD.test(build)
+  return {
+    setup: { ...withSettings(lab, own), ...(hasEarlierDefaults && { hasEarlierDefaults }) },
+    inputs,
+    untilMs,
+    origin: { build, hash },
+  }
 }
 
 function labOf(fields: readonly Field[]): Setup {

@@ -184,11 +184,12 @@ export class RecordedRun {
 }
 
 async function openOn({ guest }: SimulatedLab, setup: Setup, { saver = NO_SAVER, baseDir }: RunOptions): Promise<OpenedLab> {
+  const { hasEarlierDefaults } = setup
   if ('mode' in setup) {
     const settings = { seed: String(DEFAULT_TIMING), ...setup.settings }
-    return { lab: await guest.openLab({ mode: setup.mode, settings, baseDir }), player: null }
+    return { lab: await guest.openLab({ mode: setup.mode, settings, baseDir, hasEarlierDefaults }), player: null }
   }
   const request = { file: setup.lesson, mode: setup.inMode ?? null, until: undefined, seed: null, patience: 1, baseDir, saver }
-  const { open, player } = await guest.prepareLesson(request)
+  const { open, player } = await guest.prepareLesson({ ...request, hasEarlierDefaults })
   return { lab: await open(), player }
 }

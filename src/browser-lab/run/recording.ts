@@ -19,7 +19,10 @@ export const LIMITS = {
 export type Settings = Readonly<Record<string, string>>
 
 /** `inMode` chooses among the modes of a lesson. Without it, the lesson is played in its first. */
-export type Setup = { readonly mode: string; readonly settings?: Settings } | { readonly lesson: string; readonly inMode?: string }
+export type Setup = ({ readonly mode: string; readonly settings?: Settings } | { readonly lesson: string; readonly inMode?: string }) & {
+  /** Set if the run was begun by version 0.7.0 or earlier. See `RunOptions.hasEarlierDefaults`. */
+  readonly hasEarlierDefaults?: true
+}
 
 /** `do` gives a line to the lab, and `try` offers it to the lesson as the command that it asked for. */
 export const LINE_INPUTS = ['do', 'try'] as const

@@ -29,6 +29,7 @@ export interface LessonLabRequest {
   readonly seed: string | null
   readonly patience: number
   readonly realTime?: boolean | undefined
+  readonly hasEarlierDefaults?: boolean | undefined
   readonly baseDir?: string
   readonly saver: ProgressSaver
 }

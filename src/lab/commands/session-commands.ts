@@ -20,7 +20,7 @@ import { ALL_COMMANDS, helpFor } from '../language/help-text.ts'
 import type { SaveResult } from '../language/lab-file/session-export.ts'
 import { allSettings, checkSetting } from '../language/setting-parser.ts'
 import { labComputer } from '../run/host/lab-computer.ts'
-import { optionsFromSettings } from '../run/options-from-settings.ts'
+import { earlierSettings, optionsFromSettings } from '../run/options-from-settings.ts'
 import type { RunOptions } from '../run/run-options.ts'
 import { UsageError } from '../usage-error.ts'
 import type { CommandScope } from './command-context.ts'
@@ -58,7 +58,7 @@ export async function executeReset(lab: LabPort, command: ResetCommand, line?: n
 /** Builds the options for `reset`. Reloads a user's protocol to pick up edits; if that fails, the cluster stays as it is. */
 async function optionsAfterReset(lab: LabPort, command: ResetCommand): Promise<RunOptions> {
   const { options, changed } = lab.run
-  const { baseDir, patience, realTime, holdFolder, files, labDir } = options
+  const { baseDir, patience, realTime, holdFolder, files, labDir, hasEarlierDefaults } = options
   const { source } = options.mode
   const wanted = command.mode ?? source?.path
   const mode =
@@ -74,10 +74,11 @@ async function optionsAfterReset(lab: LabPort, command: ResetCommand): Promise<R
     : options.given.filter(({ name }) => name === 'sync' || (name === 'nodes' && mode.source === undefined))
   const given: SettingChange[] = [...retained, { name: 'seed', value: String(options.seed) }, ...command.settings]
   if (command.nodes !== null) given.push({ name: 'nodes', value: String(command.nodes) })
-  const next = refuseOnUsageError(() => optionsFromSettings(mode, given, labDir))
+  const next = refuseOnUsageError(() => optionsFromSettings(mode, [...earlierSettings(mode, hasEarlierDefaults), ...given], labDir))
   await checkCanStart(next).catch((error) => Promise.reject(error instanceof EnvironmentFailure ? new Refusal(error.message) : error))
   const { speed } = lab.run.clock
-  return { ...next, labDir, baseDir, patience, realTime, holdFolder, files, ...(speed < 1 && mode.driver === undefined && { speed }) }
+  const kept = { labDir, baseDir, patience, realTime, holdFolder, files, hasEarlierDefaults }
+  return { ...next, ...kept, ...(speed < 1 && mode.driver === undefined && { speed }) }
 }
 
 /** Runs `make`, and turns a UsageError (such as new settings that conflict with current ones) into a refusal of the command. */

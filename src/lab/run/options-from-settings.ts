@@ -3,6 +3,7 @@
 import { randomInt } from 'node:crypto'
 import { resolve } from 'node:path'
 import { modes } from '../../modes/core-modes.ts'
+import { earlierDefaultsOf } from '../../protocol/earlier-defaults.ts'
 import type { Mode } from '../../protocol/mode.ts'
 import { specialiseMode } from '../../protocol/specialise-mode.ts'
 import type { SyncMode } from '../../runtime/process/ipc-messages.ts'
@@ -32,6 +33,11 @@ export function optionsFromSettings(mode: Mode, typed: readonly SettingChange[],
     // Keep only the last value of each setting, so that a saved lab or a reproduction command names it once.
     given: [...new Map(given.map((change) => [change.name, change])).values()],
   }
+}
+
+/** Returns the settings that a run with `hasEarlierDefaults` is given before all others. */
+export function earlierSettings(mode: Mode, hasEarlierDefaults: boolean | undefined): readonly SettingChange[] {
+  return hasEarlierDefaults === true ? Object.entries(earlierDefaultsOf(mode)).map(([name, value]) => ({ name, value })) : []
 }
 
 /** An application runs in the folder from which it was named. That is recorded as a path, so that `reset` and `save` keep it. */

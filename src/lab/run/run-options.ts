@@ -34,6 +34,8 @@ export interface RunOptions {
   readonly probe?: boolean
   /** Whether this is an attempt at a challenge, which must repeat exactly after any earlier run. */
   readonly isChallenge?: true
+  /** Whether a setting that is not given takes its value from `earlierDefaultsOf`, also after a `reset` to another mode. */
+  readonly hasEarlierDefaults?: boolean | undefined
   /** Whether dashboards may attach. Defaults to true. */
   readonly attach?: boolean
   /** Protects the run folder from pruning after the run closes, until `releaseRunFolder` is called. */

@@ -19,7 +19,7 @@ import type { Course, LabFileRequest } from '../injected-services.ts'
 import { type RecordedAnswer, updateAnswers } from '../language/answers/answer-update.ts'
 import type { LabRun } from '../language/lab-file/lab-file-types.ts'
 import { labComputer } from '../run/host/lab-computer.ts'
-import { optionsFromSettings } from '../run/options-from-settings.ts'
+import { earlierSettings, optionsFromSettings } from '../run/options-from-settings.ts'
 import { markAsLatest, releaseRunFolder, removeRunFolder } from '../run/recording/run-folder.ts'
 import type { RunOptions } from '../run/run-options.ts'
 import { UsageError } from '../usage-error.ts'
@@ -327,7 +327,9 @@ export function runOptionsForLab(
     holdFolders,
     course,
     labDir = labFolderOf(source.file),
-  }: Pick<RunLabsRequest, 'labDir' | 'seed' | 'bin' | 'binModes' | 'patience' | 'realTime' | 'baseDir' | 'holdFolders' | 'course'>,
+    hasEarlierDefaults,
+  }: Pick<RunLabsRequest, 'labDir' | 'seed' | 'bin' | 'binModes' | 'patience' | 'realTime' | 'baseDir' | 'holdFolders' | 'course'> &
+    Pick<RunOptions, 'hasEarlierDefaults'>,
 ): RunOptions {
   const mode = modeOf(source, labRun)
   const ofFlags = [
@@ -340,9 +342,12 @@ export function runOptionsForLab(
     labRun.configuration?.settings.some((own) => own.name === name && ![value, 'random'].includes(own.value)),
   )
   if (clash !== undefined) throw new UsageError(`${source.file}: the configuration sets ${clash.name}. Leave out --${clash.name}`)
+  // The solutions that students have handed in must win a challenge in every version.
+  const earlier = earlierSettings(mode, hasEarlierDefaults || labRun.challenge !== undefined)
   try {
     return {
-      ...optionsFromSettings(mode, [...labRun.given, ...ofFlags], labDir),
+      ...optionsFromSettings(mode, [...earlier, ...labRun.given, ...ofFlags], labDir),
+      hasEarlierDefaults,
       labDir,
       baseDir: baseDir ?? process.cwd(),
       // Longer timeouts would change what a challenge's moves do.

@@ -5,6 +5,7 @@ import type { Control, EndpointId, Input, InspectQuery, Machine, MachineTimer, O
 import type { NodeMachineOptions } from '../../protocol/mode.ts'
 import type { NodeProgress } from '../../protocol/node-progress.ts'
 import { LiveOptions } from '../shared/settings-reader.ts'
+import { serveReadinessProbes } from './coordinator/readiness-probe.ts'
 import { serveReplica } from './coordinator/replica-handlers.ts'
 import { serveClientRequests } from './coordinator/request-dispatcher.ts'
 import { defaultComponents } from './core/default-component-factories.ts'
@@ -49,6 +50,7 @@ export class DynamoNode implements Machine {
     const admission = factories.admission(kernel)
     kernel.attach({ membership, copies: this.#copies, detector: this.#detector, hints, transfers, admission })
     serveClientRequests(kernel)
+    serveReadinessProbes(kernel)
     serveReplica(kernel)
     this.#components = [membership, this.#copies, hints, transfers, admission, ...factories.background.map((build) => build(kernel))]
     this.#compactor = new LogCompactor(kernel, (subject) => this.#currentRecordOf(subject))

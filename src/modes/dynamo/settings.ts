@@ -160,6 +160,14 @@ export const settings: readonly SettingSpec[] = [
     live: false,
     help: 'where clients send requests: directly to a replica (client), or to a load balancer (server)',
   },
+  {
+    name: 'routing',
+    kind: 'choice',
+    choices: ['adaptive', 'basic'],
+    defaultValue: 'adaptive',
+    live: false,
+    help: 'which nodes a client avoids. adaptive: those that are silent, slow or without a quorum, until they pass its probes; basic: only silent ones, for a few seconds',
+  },
   { name: 'map-poll', kind: 'duration', defaultValue: '10s', live: false, help: 'how often a client fetches the membership map' },
   {
     name: 'durability',
@@ -246,6 +254,7 @@ export interface DynamoOptions {
   readonly detectorUs: number
   readonly forwardUs: number
   readonly coordination: 'client' | 'server'
+  readonly routing: 'adaptive' | 'basic'
   readonly mapPollUs: number
   readonly durability: 'all' | 'one' | 'buffered'
   readonly flushUs: number
@@ -284,6 +293,7 @@ export function parseDynamoOptions(given: Settings): DynamoOptions {
     detectorUs: duration('detector-timeout'),
     forwardUs: duration('forward-timeout'),
     coordination: choice('coordination', ['client', 'server']),
+    routing: choice('routing', ['adaptive', 'basic']),
     mapPollUs: duration('map-poll'),
     durability: choice('durability', ['all', 'one', 'buffered']),
     flushUs: duration('flush-every'),

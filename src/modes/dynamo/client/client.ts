@@ -15,13 +15,19 @@ import { ContextCache } from './context-cache.ts'
 import { MembershipPoller } from './membership-poller.ts'
 import { planOperation } from './operation-parser.ts'
 import { OperationRunner } from './operation-runner.ts'
+import { ProbedSuspicions } from './probed-suspicions.ts'
 import { LOAD_BALANCER_ID, RequestRouter } from './request-router.ts'
 import { type RequestOutcome, RetryingRequest } from './retrying-request.ts'
+import { ExpiringSuspicions, NoSuspicions, type Suspicions } from './suspicions.ts'
+
+const MAX_SUSPICION_US = 8_000_000
+const NO_SUSPICIONS = new NoSuspicions()
 
 export class DynamoClient extends DisklessMachine {
   readonly #id: EndpointId
   #options: DynamoOptions
   readonly #random: Random
+  readonly #suspicions: Suspicions
   readonly #router: RequestRouter
   readonly #poller: MembershipPoller
   readonly #contexts = new ContextCache()
@@ -39,11 +45,24 @@ export class DynamoClient extends DisklessMachine {
     this.#id = id
     this.#options = parseDynamoOptions(settings)
     this.#random = random
-    this.#router = new RequestRouter(nodes, this.#options, random)
+    this.#suspicions = this.#createSuspicions()
+    this.#router = new RequestRouter(nodes, this.#options, random, this.#suspicions)
     this.#poller = new MembershipPoller({
       route: this.#router,
+      suspicions: this.#suspicions,
       everyUs: this.#options.mapPollUs,
       timers: this.timers,
+      ask: (to, body, timeoutUs, done) => this.#call(to, body, timeoutUs, done),
+    })
+  }
+
+  #createSuspicions(): Suspicions {
+    if (this.#options.coordination === 'server') return NO_SUSPICIONS
+    if (this.#options.routing === 'basic') return new ExpiringSuspicions(this.timers, MAX_SUSPICION_US)
+    return new ProbedSuspicions({
+      timers: this.timers,
+      options: () => this.#options,
+      nodes: () => this.#router.reachableNodes,
       ask: (to, body, timeoutUs, done) => this.#call(to, body, timeoutUs, done),
     })
   }
@@ -144,19 +163,20 @@ export class DynamoClient extends DisklessMachine {
 
   #sendWithRetry(operation: Operation, deadlineUs: number, request: DynamoRequest, end: (end: RequestOutcome) => void): RetryingRequest {
     const target = fixedTargetOf(operation)
-    const { detectorUs, forwardUs } = this.#options
+    const { n, detectorUs, forwardUs, routing } = this.#options
     return new RetryingRequest({
       request,
       deadlineUs,
       attemptTimeoutUs: detectorUs + forwardUs,
+      maxAlternatives: n,
+      // A request to a named node starts no probes, so a lab that names every node has no background traffic from its clients.
+      suspicions: target !== null && routing === 'adaptive' ? NO_SUSPICIONS : this.#suspicions,
       random: this.#random,
       now: () => this.nowUs,
-      candidates: () => (target === null ? this.#router.candidatesFor(operation.key, this.nowUs) : [target]),
+      candidates: () => (target === null ? this.#router.candidatesFor(operation.key) : [target]),
       ask: (to, body, timeoutUs, done) => this.#call(to, body, timeoutUs, done),
       after: (name, delayUs, run) => this.timers.after(name, delayUs, run),
-      onTimeout: (node) => this.#router.recordTimeout(node, this.nowUs),
       onReply: (node, { map }) => {
-        this.#router.recordReply(node)
         if (map !== undefined) this.#poller.noteDigest(node, map)
       },
       onEnd: end,

@@ -13,12 +13,23 @@ import { DuplicateFilter } from '../rpc/duplicate-filter.ts'
 import { IncarnationFencing } from '../rpc/incarnation-fencing.ts'
 import { DynamoRpcCaller } from '../rpc/rpc-caller.ts'
 import { type DynamoOptions, parseDynamoOptions, withTimeoutSetting } from '../settings.ts'
+import { ProbedSuspicions } from './probed-suspicions.ts'
+import { ExpiringSuspicions, type Suspicions } from './suspicions.ts'
 
 const MAX_IN_FLIGHT = 2_048
-/** A node that timed out is skipped for this long, as long as other nodes are available. */
-const SUSPECT_US = 1_000_000
 
 type Refusal = Extract<DynamoReply, { type: 'refused' }>
+
+interface ForwardedRequest {
+  readonly from: EndpointId
+  readonly id: string
+  readonly body: MessageBody
+  readonly tried: Set<EndpointId>
+  /** Whether a node that got the write has not replied, and so may still apply it. */
+  maybe: boolean
+  /** The first certain refusal for lack of a quorum. It is the answer if no other node does better. */
+  unmet: MessageBody | null
+}
 
 export class DynamoLoadBalancer extends DisklessMachine {
   readonly #id: EndpointId
@@ -29,7 +40,7 @@ export class DynamoLoadBalancer extends DisklessMachine {
   #history: readonly RingChange[] = []
   #options: DynamoOptions
   readonly #random: Random
-  readonly #suspectedUntil = new Map<EndpointId, number>()
+  readonly #suspicions: Suspicions
   #rpc: DynamoRpcCaller | null = null
   #nextIndex: number
   #inFlight = 0
@@ -45,6 +56,17 @@ export class DynamoLoadBalancer extends DisklessMachine {
     this.#nodes = nodes
     this.#random = random
     this.#nextIndex = random.between(0, Math.max(0, nodes.length - 1))
+    this.#suspicions = this.#createSuspicions()
+  }
+
+  #createSuspicions(): Suspicions {
+    if (this.#options.routing === 'basic') return new ExpiringSuspicions(this.timers)
+    return new ProbedSuspicions({
+      timers: this.timers,
+      options: () => this.#options,
+      nodes: () => this.#nodes,
+      ask: (to, body, timeoutUs, done) => this.#rpc?.call(to, body, timeoutUs, done),
+    })
   }
 
   inspect(query: InspectQuery): unknown {
@@ -57,7 +79,7 @@ export class DynamoLoadBalancer extends DisklessMachine {
       idPrefix: `${this.#id}.${incarnation}.${this.#random.between(0, 0xffffff).toString(36)}`,
       timers: this.timers,
       send: (to, message) => this.output.send.push({ to, message }),
-      onReply: (node) => this.#suspectedUntil.delete(node),
+      onReply: (node) => this.#suspicions.recordReply(node),
     })
   }
 
@@ -76,33 +98,59 @@ export class DynamoLoadBalancer extends DisklessMachine {
     else if (this.#inFlight >= MAX_IN_FLIGHT) this.#refuse(from, id, { code: 'overloaded', why: `${this.#id} has too many requests` })
     else {
       this.#inFlight++
-      this.#forward(from, id, body as MessageBody, new Set())
+      this.#forward({ from, id, body: body as MessageBody, tried: new Set(), maybe: false, unmet: null })
     }
   }
 
   /** Forwards the same body to one node after another, moving on after a timeout and trying each node once. */
-  #forward(from: EndpointId, id: string, body: MessageBody, tried: Set<EndpointId>): void {
-    const node = this.#pickNode(tried)
-    if (node === null) {
+  #forward(request: ForwardedRequest): void {
+    const { from, id, tried, maybe, unmet } = request
+    const node = this.#candidates(tried)[0]
+    if (node !== undefined) {
+      this.#nextIndex = (this.#nodes.indexOf(node) + 1) % this.#nodes.length
+      this.#send(request, node)
+    } else if (unmet !== null) this.#passReply(request, unmet)
+    else {
       this.#inFlight--
-      this.#refuse(from, id, { code: 'not-here', why: 'no node answers', maybe: body.type === 'put' && tried.size > 0 })
-      return
+      this.#refuse(from, id, { code: 'not-here', why: 'no node answers', maybe })
     }
-    tried.add(node)
-    this.#fencing.call(node, body, this.#timeoutUs, (reply) => {
+  }
+
+  #send(request: ForwardedRequest, node: EndpointId): void {
+    const sentUs = this.nowUs
+    request.tried.add(node)
+    this.#fencing.call(node, request.body, this.#timeoutUs, (reply) => {
       if (reply === null) {
-        this.#suspectedUntil.set(node, this.nowUs + SUSPECT_US)
-        this.#forward(from, id, body, tried)
+        this.#suspicions.recordTimeout(node)
+        request.maybe ||= request.body.type === 'put'
+        this.#forward(request)
         return
       }
-      this.#inFlight--
-      this.#forwarded++
       if (typeof reply.map === 'string' && reply.map !== this.#mapDigest) this.#refreshMembers(node, reply.map)
-      // The write was also sent to a node that timed out and may still apply it. So turn a definite failure into an unknown outcome
-      // (`maybe`).
-      const maybe = body.type === 'put' && tried.size > 1 && reply.maybe === false
-      this.#reply(from, { ...reply, ...(maybe && { maybe }), re: id })
+      if (reply.type === 'done') this.#suspicions.recordLatency(node, this.nowUs - sentUs)
+      if (reply.type === 'unmet') this.#handleUnmet(request, node, reply)
+      else this.#passReply(request, reply)
     })
+  }
+
+  /** Asks another node if the refusal is certain: the coordinator may be the one that is cut off. */
+  #handleUnmet(request: ForwardedRequest, node: EndpointId, reply: MessageBody): void {
+    const suspicions = this.#suspicions
+    suspicions.recordRefusal(node)
+    if (reply.maybe !== false || suspicions.findAlternative === undefined) {
+      this.#passReply(request, reply)
+      return
+    }
+    const unmet = request.unmet ?? reply
+    request.unmet = unmet
+    const others = request.tried.size <= this.#options.n ? this.#candidates(request.tried) : []
+    suspicions.findAlternative(others, (other) => (other === null ? this.#passReply(request, unmet) : this.#send(request, other)))
+  }
+
+  #passReply({ from, id, maybe }: ForwardedRequest, reply: MessageBody): void {
+    this.#inFlight--
+    this.#forwarded++
+    this.#reply(from, { ...reply, ...(maybe && reply.maybe === false && { maybe }), re: id })
   }
 
   /** Fetches a node's membership history, after the digest in its reply showed that its membership map differs from ours. */
@@ -124,21 +172,15 @@ export class DynamoLoadBalancer extends DisklessMachine {
     return this.#options.detectorUs + this.#options.forwardUs
   }
 
-  #pickNode(tried: ReadonlySet<EndpointId>): EndpointId | null {
+  /** Returns the untried nodes in round-robin order, with the suspected ones last. */
+  #candidates(tried: ReadonlySet<EndpointId>): readonly EndpointId[] {
     const count = this.#nodes.length
     const rotated = Array.from({ length: count }, (_, i) => this.#nodes[(this.#nextIndex + i) % count] ?? '')
-    const untried = rotated.filter((node) => !tried.has(node))
-    const node = untried.find((candidate) => !this.#isSuspected(candidate)) ?? untried[0] ?? null
-    if (node !== null) this.#nextIndex = (this.#nodes.indexOf(node) + 1) % count
-    return node
-  }
-
-  #isSuspected(node: EndpointId): boolean {
-    return (this.#suspectedUntil.get(node) ?? 0) > this.nowUs
+    return this.#suspicions.order(rotated.filter((node) => !tried.has(node)))
   }
 
   get #suspectedNodes(): readonly EndpointId[] {
-    return this.#nodes.filter((node) => this.#isSuspected(node))
+    return this.#nodes.filter((node) => this.#suspicions.isSuspected(node))
   }
 
   #refuse(to: EndpointId, id: string, { code, why, maybe = false }: Pick<Refusal, 'code' | 'why'> & { maybe?: boolean }): void {

@@ -4,9 +4,11 @@ import type { Timers } from '../../shared/timers.ts'
 import type { MessageBody } from '../core/node-context.ts'
 import { parseClientReply } from './reply-parser.ts'
 import type { RequestRouter } from './request-router.ts'
+import type { Suspicions } from './suspicions.ts'
 
 export interface MembershipPollerOptions {
   readonly route: RequestRouter
+  readonly suspicions: Suspicions
   readonly everyUs: number
   readonly timers: Timers
   ask(to: EndpointId, body: MessageBody, timeoutUs: number, done: (reply: MessageBody | null) => void): void
@@ -72,17 +74,16 @@ export class MembershipPoller {
   }
 
   #pickNode(excluded: ReadonlySet<EndpointId>): EndpointId | null {
-    const { route, timers } = this.#options
-    return route.candidatesFor(null, timers.nowUs).find((node) => !excluded.has(node)) ?? null
+    return this.#options.route.candidatesFor(null).find((node) => !excluded.has(node)) ?? null
   }
 
   #fetch(node: EndpointId, timeoutUs: number, done: () => void): void {
-    const { route, ask, timers } = this.#options
+    const { route, suspicions, ask } = this.#options
     ask(node, { type: 'map' }, timeoutUs, (body) => {
       const reply = body === null ? null : parseClientReply(body)
-      if (body === null) route.recordTimeout(node, timers.nowUs)
+      if (body === null) suspicions.recordTimeout(node)
       if (reply?.type === 'map') {
-        route.recordReply(node)
+        suspicions.recordReply(node)
         route.mergeHistory(reply.history)
       }
       done()

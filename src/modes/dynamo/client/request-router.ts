@@ -1,6 +1,6 @@
 /**
- * Chooses the nodes to which a client sends a request (Dynamo §6.4). It uses the key's preference list, with recently unresponsive nodes
- * last, or any known node until it has a membership map. With server-driven coordination, every request goes to the load balancer.
+ * Chooses the nodes to which a client sends a request (Dynamo §6.4). It uses the key's preference list, with suspected nodes last,
+ * or any known node until it has a membership map. With server-driven coordination, every request goes to the load balancer.
  */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { Random } from '../../../protocol/random.ts'
@@ -8,26 +8,24 @@ import { MAX_MEMBERSHIP_CHANGES, mergeHistories } from '../membership/history-pa
 import { buildRing } from '../ring/ring-builder.ts'
 import type { Ring, RingChange } from '../ring/ring-types.ts'
 import type { DynamoOptions } from '../settings.ts'
+import type { Suspicions } from './suspicions.ts'
 
 export const LOAD_BALANCER_ID: EndpointId = 'b0'
-
-/** A node that timed out is tried last for this long. Each further timeout doubles the period. */
-const INITIAL_SUSPECT_US = 1_000_000
-const MAX_SUSPECT_US = 8_000_000
 
 export class RequestRouter {
   #nodes: readonly EndpointId[]
   readonly #options: DynamoOptions
   readonly #random: Random
-  readonly #suspicions = new Map<EndpointId, { readonly untilUs: number; readonly us: number }>()
+  readonly #suspicions: Suspicions
   #reachable: readonly EndpointId[] | null = null
   #history: readonly RingChange[] = []
   #ring: Ring | null = null
 
-  constructor(nodes: readonly EndpointId[], options: DynamoOptions, random: Random) {
+  constructor(nodes: readonly EndpointId[], options: DynamoOptions, random: Random, suspicions: Suspicions) {
     this.#nodes = nodes
     this.#options = options
     this.#random = random
+    this.#suspicions = suspicions
   }
 
   get digest(): string | null {
@@ -36,6 +34,10 @@ export class RequestRouter {
 
   get needsMap(): boolean {
     return this.#options.coordination === 'client'
+  }
+
+  get reachableNodes(): readonly EndpointId[] {
+    return [...new Set([...(this.#ring?.members ?? []), ...this.#nodes])].filter((node) => this.isReachable(node))
   }
 
   restrictTo(nodes: readonly EndpointId[] | null): void {
@@ -61,21 +63,10 @@ export class RequestRouter {
   }
 
   /** Returns the reachable nodes, best first. `key` is null for a request that concerns no key. */
-  candidatesFor(key: string | null, nowUs: number): readonly EndpointId[] {
+  candidatesFor(key: string | null): readonly EndpointId[] {
     if (!this.needsMap) return [LOAD_BALANCER_ID]
     const all = this.#nodesFor(key)
-    const nodes = this.#reachable === null ? all : all.filter((node) => this.isReachable(node))
-    if (this.#suspicions.size === 0) return nodes
-    return [...nodes.filter((node) => !this.#isSuspected(node, nowUs)), ...nodes.filter((node) => this.#isSuspected(node, nowUs))]
-  }
-
-  recordTimeout(node: EndpointId, nowUs: number): void {
-    const us = Math.min((this.#suspicions.get(node)?.us ?? INITIAL_SUSPECT_US / 2) * 2, MAX_SUSPECT_US)
-    this.#suspicions.set(node, { untilUs: nowUs + us, us })
-  }
-
-  recordReply(node: EndpointId): void {
-    this.#suspicions.delete(node)
+    return this.#suspicions.order(this.#reachable === null ? all : all.filter((node) => this.isReachable(node)))
   }
 
   #nodesFor(key: string | null): readonly EndpointId[] {
@@ -84,9 +75,5 @@ export class RequestRouter {
     const members = key === null ? this.#random.shuffle(ring.members) : ring.preferenceListOf(ring.partitionOf(key))
     // Add the other known nodes, because the map may be so stale that all its members are gone.
     return [...members, ...this.#nodes.filter((id) => !members.includes(id))]
-  }
-
-  #isSuspected(node: EndpointId, nowUs: number): boolean {
-    return (this.#suspicions.get(node)?.untilUs ?? 0) > nowUs
   }
 }

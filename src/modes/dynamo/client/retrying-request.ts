@@ -4,11 +4,11 @@ import type { Random } from '../../../protocol/random.ts'
 import type { MessageBody } from '../core/node-context.ts'
 import { type DynamoReply, type DynamoRequest, RETRYABLE_REFUSALS } from '../rpc/client-messages.ts'
 import { parseClientReply } from './reply-parser.ts'
+import type { Suspicions } from './suspicions.ts'
 
 export interface RequestOutcome {
   /** The final reply, or null if there were only timeouts and retryable refusals. */
   readonly answer: DynamoReply | null
-  readonly from: EndpointId | null
   readonly refusal: Extract<DynamoReply, { type: 'refused' }> | null
   /** Whether every attempt was refused by a node that stored nothing. Also true if no attempt was made. */
   readonly nothingStored: boolean
@@ -19,17 +19,21 @@ export interface RetryingRequestOptions {
   readonly request: DynamoRequest
   readonly deadlineUs: number
   readonly attemptTimeoutUs: number
+  /** How many other nodes are asked after a node has refused for lack of a quorum. */
+  readonly maxAlternatives: number
+  readonly suspicions: Suspicions
   readonly random: Random
   now(): number
   /** Returns the nodes that may be tried now, best first. */
   candidates(): readonly EndpointId[]
   ask(to: EndpointId, body: MessageBody, timeoutUs: number, done: (reply: MessageBody | null) => void): void
   after(name: string, delayUs: number, run: () => void): () => void
-  onTimeout(node: EndpointId): void
   /** Called for every well-formed reply that arrives before the request ends. */
   onReply(node: EndpointId, reply: DynamoReply): void
   onEnd(outcome: RequestOutcome): void
 }
+
+type Unmet = Extract<DynamoReply, { type: 'unmet' }>
 
 const INITIAL_BACKOFF_US = 20_000
 const MAX_BACKOFF_US = 200_000
@@ -51,11 +55,17 @@ export class RetryingRequest {
   #rounds = 0
   #currentTarget: EndpointId | null = null
   #refusal: RequestOutcome['refusal'] = null
+  /** The first refusal for lack of a quorum. It is the answer if no other node does better. */
+  #unmet: Unmet | null = null
+  #alternatives = 0
   #isDone = false
 
   constructor(options: RetryingRequestOptions) {
     this.#options = options
-    this.#cancelDeadline = options.after('operation-timeout', options.deadlineUs - options.now(), () => this.#end(null, null))
+    this.#cancelDeadline = options.after('operation-timeout', options.deadlineUs - options.now(), () => {
+      if (this.#currentTarget !== null) options.suspicions.recordDeadline(this.#currentTarget)
+      this.#end(this.#unmet)
+    })
     this.#attempt()
   }
 
@@ -71,11 +81,11 @@ export class RetryingRequest {
   }
 
   giveUp(): void {
-    this.#end(null, null)
+    this.#end(this.#unmet)
   }
 
   #attempt(): void {
-    const { request, deadlineUs, random, now, ask, after, onTimeout } = this.#options
+    const { deadlineUs, now, after } = this.#options
     if (this.#refused > 0 && this.#nothingStored && deadlineUs - now() < LAST_ATTEMPT_US) return
     const target = this.#chooseTarget()
     if (target === null) {
@@ -83,16 +93,23 @@ export class RetryingRequest {
       this.#cancelNextAttempt = after('wait-for-node', this.#backoffUs(), () => this.#attempt())
       return
     }
+    this.#send(target)
+  }
+
+  #send(target: EndpointId): void {
+    const { request, deadlineUs, random, suspicions, now, ask, after } = this.#options
+    const sentUs = now()
+    this.#tried.add(target)
     this.#attempts++
     this.#currentTarget = target
     const attemptUs = Math.min(this.#options.attemptTimeoutUs * 1.5 ** Math.min(this.#timeouts, 8), MAX_ATTEMPT_TIMEOUT_US)
     this.#cancelNextAttempt = after('attempt-timeout', attemptUs * (0.9 + random.next() / 5), () => {
       this.#timeouts++
-      onTimeout(target)
+      suspicions.recordTimeout(target)
       this.#attempt()
     })
-    ask(target, { ...request }, deadlineUs - now(), (body) => {
-      if (body !== null && !this.#isDone) this.#handleReply(target, body)
+    ask(target, { ...request }, deadlineUs - sentUs, (body) => {
+      if (body !== null && !this.#isDone) this.#handleReply(target, body, now() - sentUs)
     })
   }
 
@@ -105,25 +122,42 @@ export class RetryingRequest {
       this.#tried.clear()
       this.#rounds++
     }
-    if (target !== null) this.#tried.add(target)
     return target
   }
 
-  #handleReply(from: EndpointId, body: MessageBody): void {
+  #handleReply(from: EndpointId, body: MessageBody, latencyUs: number): void {
+    const { suspicions, onReply } = this.#options
     const reply = parseClientReply(body)
-    if (reply !== null) this.#options.onReply(from, reply)
-    if (reply === null || (reply.type === 'refused' && RETRYABLE_REFUSALS.includes(reply.code))) {
-      if (reply !== null) this.#refusal = reply
-      if (reply !== null && !reply.maybe) this.#refused++
+    if (reply === null) {
       if (from === this.#currentTarget) this.#tryElsewhere()
       return
     }
-    if (reply.type === 'refused') {
-      this.#refusal = reply
-      if (!reply.maybe) this.#refused++
+    suspicions.recordReply(from)
+    onReply(from, reply)
+    if (reply.type === 'done') suspicions.recordLatency(from, latencyUs)
+    if (reply.type === 'refused') this.#refusal = reply
+    if ((reply.type === 'refused' || reply.type === 'unmet') && !reply.maybe) this.#refused++
+    if (reply.type === 'unmet') this.#handleUnmet(from, reply)
+    else if (reply.type === 'refused' && RETRYABLE_REFUSALS.includes(reply.code)) {
+      suspicions.recordRefusal(from)
+      if (from === this.#currentTarget) this.#tryElsewhere()
+    } else this.#end(reply)
+  }
+
+  /** Asks another node if the refusal is certain: the coordinator may be the one that is cut off. */
+  #handleUnmet(from: EndpointId, reply: Unmet): void {
+    const { suspicions, candidates, maxAlternatives } = this.#options
+    suspicions.recordRefusal(from)
+    if (reply.maybe || suspicions.findAlternative === undefined) {
+      this.#end(reply)
+      return
     }
-    if (reply.type === 'unmet' && !reply.maybe) this.#refused++
-    this.#end(reply, from)
+    this.#unmet ??= reply
+    if (from !== this.#currentTarget) return
+    this.#cancelNextAttempt()
+    this.#currentTarget = null
+    const others = this.#alternatives++ < maxAlternatives ? candidates().filter((node) => !this.#tried.has(node)) : []
+    this.#cancelNextAttempt = suspicions.findAlternative(others, (node) => (node === null ? this.#end(this.#unmet) : this.#send(node)))
   }
 
   /** Retries at once if an untried node remains, otherwise after a backoff. */
@@ -138,14 +172,13 @@ export class RetryingRequest {
     return Math.min(INITIAL_BACKOFF_US * 1.5 ** Math.min(this.#rounds, 8), MAX_BACKOFF_US) * (0.75 + this.#options.random.next() / 2)
   }
 
-  #end(reply: DynamoReply | null, from: EndpointId | null): void {
+  #end(reply: DynamoReply | null): void {
     if (this.#isDone) return
     this.#isDone = true
     this.#cancelNextAttempt()
     this.#cancelDeadline()
     this.#options.onEnd({
       answer: reply,
-      from,
       refusal: this.#refusal,
       nothingStored: this.#nothingStored,
       attempts: this.#attempts,

@@ -178,17 +178,6 @@ describe('retries', () => {
     expect(one).toMatchObject({ op: 'c1.1' })
   })
 
-  test('an unresponsive node is tried last for a while, then in its normal order again', () => {
-    const [first, second] = homesOf('cart')
-    const client = new Scripted(nodes((node) => (node === first ? null : found([], events(), node))))
-    client.call('get', 'cart')
-    client.call('get', 'cart')
-    expect(client.requests.map(({ to }) => to)).toEqual([first, second, second])
-    client.script = nodes((node) => found([], events(), node))
-    client.run(1_500_000)
-    expect(client.call('get', 'cart').node).toBe(first)
-  })
-
   test('a late reply is accepted after the retry went to the next node', () => {
     const client = new Scripted(nodes((node) => (node === homesOf('cart')[0] ? stored(events('n1:1'), node) : null)))
     const id = client.invoke('put', 'cart', 'milk')

@@ -17,7 +17,7 @@ class Front extends Scripted {
   }
 
   get passed(): readonly EndpointId[] {
-    return this.asked.filter(({ to }) => to !== 'c1').map(({ to }) => to)
+    return this.asked.filter(({ to, type }) => to !== 'c1' && type !== 'probe').map(({ to }) => to)
   }
 
   get answers(): readonly Record<string, unknown>[] {
@@ -26,7 +26,7 @@ class Front extends Scripted {
 }
 
 /** Each node answers with its own id; the client never answers. */
-const alive: Script = (node) => (node === 'c1' ? null : { type: 'done', node })
+const alive: Script = (node, { type }) => (node === 'c1' ? null : { type: type === 'probe' ? 'ready' : 'done', node })
 
 describe('the load balancer', () => {
   test('forwards requests round-robin, and routes each reply to its requester', () => {
@@ -46,7 +46,7 @@ describe('the load balancer', () => {
     expect(id).not.toBe('q')
   })
 
-  test('skips an unresponsive node, and tries it again after a while', () => {
+  test('skips an unresponsive node, and uses it again once it answers the probes', () => {
     const front = new Front((node, request) => (node === 'n2' ? null : alive(node, request)))
     for (let i = 0; i < 5; i++) front.request(`q${i}`)
     front.run(600_000)

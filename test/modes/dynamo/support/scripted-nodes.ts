@@ -42,6 +42,7 @@ export class Scripted {
   script: Script
   /** The latency of each scripted answer. */
   delayUs = 1_000
+  delayOf = (_node: EndpointId): number => this.delayUs
   nowUs = 0
   readonly #machine: Machine
   readonly #inbox: { readonly atUs: number; readonly input: Input }[] = []
@@ -65,9 +66,13 @@ export class Scripted {
     return this.#machine.inspect({ what: 'status' })
   }
 
-  /** The requests sent so far, excluding those for the membership map. */
+  /** The requests sent so far, excluding probes and those for the membership map. */
   get requests(): readonly Asked[] {
-    return this.asked.filter(({ type }) => type !== 'map')
+    return this.asked.filter(({ type }) => type !== 'map' && type !== 'probe')
+  }
+
+  get probes(): readonly Asked[] {
+    return this.asked.filter(({ type }) => type === 'probe')
   }
 
   get maps(): readonly Asked[] {
@@ -128,7 +133,10 @@ export class Scripted {
       this.asked.push({ ...request, to, atUs: this.nowUs })
       const answer = this.script(to, request)
       if (answer === null || answer === undefined) continue
-      this.#inbox.push({ atUs: this.nowUs + this.delayUs, input: { kind: 'message', from: to, message: { ...answer, re: request.id } } })
+      this.#inbox.push({
+        atUs: this.nowUs + this.delayOf(to),
+        input: { kind: 'message', from: to, message: { ...answer, re: request.id } },
+      })
     }
     return output
   }

@@ -1,0 +1,196 @@
+/**
+ * `routing=adaptive`: a node that is silent, refuses or is slow is tried last, until it has passed a series of probes in the background. So
+ * no user's request finds out whether it has recovered. The paper's clients also prefer the node that replies fastest (Dynamo §5, §6.4).
+ */
+import type { EndpointId } from '../../../protocol/machine.ts'
+import { MS, SECOND } from '../../../protocol/time.ts'
+import type { Timers } from '../../shared/timers.ts'
+import type { MessageBody } from '../core/node-context.ts'
+import type { DynamoOptions } from '../settings.ts'
+import type { Suspicions } from './suspicions.ts'
+
+export interface ProbingHost {
+  readonly timers: Timers
+  options(): DynamoOptions
+  /** Returns the nodes that can be asked now. */
+  nodes(): readonly EndpointId[]
+  ask(to: EndpointId, body: MessageBody, timeoutUs: number, done: (reply: MessageBody | null) => void): void
+}
+
+/** Nodes are tried in the order of these ranks. One slow reply only starts the probes, since all nodes may be as slow. */
+const TRUSTED = 0
+/** The node replies, but it is slow or lacks a quorum. */
+const IMPAIRED = 1
+const SILENT = 2
+type Rank = typeof TRUSTED | typeof IMPAIRED | typeof SILENT
+
+interface Suspect {
+  rank: Rank
+  /** The probes of the current series that the node has passed. */
+  passed: number
+  /** How much longer these probes took than those of other nodes allow. */
+  excessUs: number
+}
+
+/** A node whose links lose 40 % of the datagrams passes one probe in 59 % of the tries, and a whole series in 0.5 %. */
+const PROBES_PER_SERIES = 10
+const PROBE_GAP_US = 50 * MS
+/** A failed series is repeated after this time, counted from its last probe. */
+const RETRY_US = 1 * SECOND
+/** A node is slow if it takes this many times as long as others. */
+const SLOW_FACTOR = 3
+/** A reply within this time is never slow, since a busy machine causes such delays. */
+const FAST_US = 10 * MS
+const MAX_EXCESS_US = PROBES_PER_SERIES * FAST_US
+/** After a slow reply has started probes, others start none for this time. That limits the probes of an overloaded cluster. */
+const SLOW_REPLY_PAUSE_US = 2 * SECOND
+/** The weight of the newest latency in the moving average, as in TCP's estimate of the round trip (RFC 6298). */
+const SAMPLE_WEIGHT = 1 / 8
+
+export class ProbedSuspicions implements Suspicions {
+  readonly #host: ProbingHost
+  /** Each entry has one probe or timer pending, which ends the entry or leads to the next probe. */
+  readonly #suspects = new Map<EndpointId, Suspect>()
+  #averageUs = 0
+  #heedsSlowRepliesFromUs = 0
+
+  constructor(host: ProbingHost) {
+    this.#host = host
+  }
+
+  order(nodes: readonly EndpointId[]): readonly EndpointId[] {
+    return this.#suspects.size === 0 ? nodes : nodes.toSorted((a, b) => this.#rankOf(a) - this.#rankOf(b))
+  }
+
+  isSuspected(node: EndpointId): boolean {
+    return this.#rankOf(node) !== TRUSTED
+  }
+
+  recordTimeout(node: EndpointId): void {
+    this.#suspect(node, SILENT)
+  }
+
+  recordDeadline(node: EndpointId): void {
+    this.#suspect(node, SILENT)
+  }
+
+  recordRefusal(node: EndpointId): void {
+    this.#suspect(node, IMPAIRED)
+  }
+
+  recordReply(node: EndpointId): void {
+    const suspect = this.#suspects.get(node)
+    if (suspect?.rank === SILENT) suspect.rank = IMPAIRED
+  }
+
+  recordLatency(node: EndpointId, latencyUs: number): void {
+    const { nowUs } = this.#host.timers
+    const isSlow = latencyUs > SLOW_FACTOR * this.#averageUs + 2 * FAST_US
+    this.#averageUs += SAMPLE_WEIGHT * (latencyUs - this.#averageUs)
+    if (!isSlow || nowUs < this.#heedsSlowRepliesFromUs || this.#suspects.has(node)) return
+    this.#heedsSlowRepliesFromUs = nowUs + SLOW_REPLY_PAUSE_US
+    this.#suspect(node, TRUSTED)
+  }
+
+  /** Probes the other replicas first, because a write that is sent to a dead node would turn a certain refusal into an unknown outcome. */
+  findAlternative(nodes: readonly EndpointId[], done: (node: EndpointId | null) => void): () => void {
+    const { n, forwardUs } = this.#host.options()
+    const asked = nodes.filter((node) => this.#rankOf(node) !== SILENT).slice(0, Math.max(1, n - 1))
+    let outstanding = asked.length
+    let isOver = false
+    const cancelWait = this.#host.timers.after('find-alternative', forwardUs + SLOW_FACTOR * this.#averageUs, () => finish(null))
+    const cancel = (): void => {
+      isOver = true
+      cancelWait()
+    }
+    const finish = (node: EndpointId | null): void => {
+      if (isOver) return
+      cancel()
+      done(node)
+    }
+    for (const node of asked)
+      this.#probe(node, (rank) => {
+        outstanding--
+        if (rank === TRUSTED) finish(node)
+        else this.#suspect(node, rank)
+        if (outstanding === 0) finish(null)
+      })
+    if (asked.length === 0) finish(null)
+    return cancel
+  }
+
+  #rankOf(node: EndpointId): Rank {
+    return this.#suspects.get(node)?.rank ?? TRUSTED
+  }
+
+  #suspect(node: EndpointId, rank: Rank): void {
+    const known = this.#suspects.get(node)
+    if (known !== undefined) {
+      restartSeries(known, rank)
+      return
+    }
+    const suspect: Suspect = { rank, passed: 0, excessUs: 0 }
+    this.#suspects.set(node, suspect)
+    this.#test(node, suspect)
+  }
+
+  /** Sends the next probe of a series. */
+  #test(node: EndpointId, suspect: Suspect): void {
+    const { timers, nodes } = this.#host
+    if (suspect.passed === PROBES_PER_SERIES || !nodes().includes(node)) {
+      this.#suspects.delete(node)
+      return
+    }
+    const retryAtUs = timers.nowUs + RETRY_US
+    const next = (delayUs: number): void => void timers.after('probe-suspect', delayUs, () => this.#test(node, suspect))
+    const fail = (rank: Rank): void => {
+      restartSeries(suspect, rank)
+      next(retryAtUs - timers.nowUs)
+    }
+    this.#probe(node, (rank, tookUs) => {
+      if (rank !== TRUSTED) {
+        fail(rank)
+        return
+      }
+      this.#compareWithOther(tookUs, (excessUs) => {
+        suspect.passed++
+        suspect.excessUs += excessUs
+        if (suspect.excessUs > MAX_EXCESS_US) fail(IMPAIRED)
+        else next(PROBE_GAP_US)
+      })
+    })
+  }
+
+  /** Reports how far a probe's time exceeds what the probe of an unsuspected node allows. It reports 0 if there is no such probe. */
+  #compareWithOther(tookUs: number, done: (excessUs: number) => void): void {
+    const other = tookUs <= FAST_US ? undefined : this.#host.nodes().find((node) => !this.#suspects.has(node))
+    if (other === undefined) {
+      done(0)
+      return
+    }
+    this.#probe(other, (rank, otherUs) => {
+      if (rank !== TRUSTED) this.#suspect(other, rank)
+      done(rank === TRUSTED ? tookUs - SLOW_FACTOR * otherUs : 0)
+    })
+  }
+
+  #probe(node: EndpointId, done: (rank: Rank, tookUs: number) => void): void {
+    const { timers, options, ask } = this.#host
+    const { detectorUs, forwardUs } = options()
+    const sentUs = timers.nowUs
+    ask(node, { type: 'probe' }, Math.max(RETRY_US, detectorUs + forwardUs), (reply) => {
+      if (reply === null) {
+        done(SILENT, timers.nowUs - sentUs)
+        return
+      }
+      this.recordReply(node)
+      done(reply.type === 'ready' ? TRUSTED : IMPAIRED, timers.nowUs - sentUs)
+    })
+  }
+}
+
+function restartSeries(suspect: Suspect, rank: Rank): void {
+  suspect.rank = rank
+  suspect.passed = 0
+  suspect.excessUs = 0
+}
