@@ -83,6 +83,7 @@ export const cache = p.role(state, {
     remove(me, key)
     me.send(from, { type: 'done', id, isRefused: false })
   },
+  ping: (me, _, from) => me.send(from, { type: 'pong' }),
   invalidate(me, { batch }, from) {
     for (const { key } of batch) remove(me, key)
     me.send(from, { type: 'invalidated', batch })

@@ -25,6 +25,8 @@ export type Message =
   | { type: 'set'; id: string; row: Row; token: string | null }
   | { type: 'delete'; id: string; key: string }
   | { type: 'done'; id: string; isRefused: boolean }
+  | { type: 'ping' }
+  | { type: 'pong' }
   // Between a client and the database.
   | { type: 'select'; id: string; key: string }
   | { type: 'update'; id: string; seq: number; key: string; value: string | null }

@@ -30,6 +30,12 @@ export default p.define({
       help: 'who invalidates a cached key: the writer and the database (log), or only the writer (client)',
     },
     cacheTimeout: { default: 500, kind: 'duration', min: 1, help: 'how long a client waits for a cache' },
+    routing: {
+      default: 'adaptive',
+      choices: ['adaptive', 'basic'],
+      fixed: true,
+      help: 'how long a client avoids a silent cache. adaptive: until it answers a ping; basic: for a second',
+    },
     readTime: { default: 50, kind: 'duration', min: 0, max: 10_000, help: 'how long the database takes for a read' },
   },
   configure: (random) => ({
@@ -62,6 +68,7 @@ export default p.define({
   summary,
   describe: ({ from, client, key }) => `${from} refuses to store key ${key} for ${client}, whose lease is no longer valid`,
   about: {
+    routineMessages: ['ping', 'pong'],
     claim: 'cache the rows of one database',
     alone: 'caches the rows of one database',
     tries: ['put city Oslo', 'kill cache(city)', 'get city'],
