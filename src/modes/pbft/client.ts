@@ -13,9 +13,12 @@ export const client = protocol<Message>().role(state, {
     if (JSON.stringify([key, value, expected]).length > MAX_REQUEST_CHARACTERS)
       return me.fail(id, 'too-large', `a request holds at most ${MAX_REQUEST_CHARACTERS} characters. Use a shorter key or value`)
     const isRetry = me.memory.timestamp === timestamp
+    // An operation may time out before its first retry. Unless the next one asks all replicas, they never suspect a dead primary.
+    const wasUnanswered = me.memory.timestamp !== -1 && me.memory.replies.length === 0
     if (!isRetry) Object.assign(me.memory, { timestamp, replies: [] })
     const request = sign(me, { type: 'client-request', timestamp, f, key, value, expected })
-    me.send(isRetry ? me.nodes : (me.op?.via ?? primaryOf(me.nodes, me.memory.view)), request)
+    const first = me.op?.via ?? (wasUnanswered ? me.nodes : primaryOf(me.nodes, me.memory.view))
+    me.send(isRetry ? me.nodes : first, request)
   },
   reply(me, reply) {
     const { signer, view } = reply
