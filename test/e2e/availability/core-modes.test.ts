@@ -1,0 +1,28 @@
+/** Holds Raft and Dynamo to `fault-table.ts`. A plain `npm test` runs three of the rows. */
+import { describe, expect, test } from 'vitest'
+import { quickOr, SLOW } from '../../quick-tier.ts'
+import { simulatedTable } from '../simulated-table.ts'
+import { availabilityLab } from './availability-lab.ts'
+import { describeAvailability } from './availability-tests.ts'
+import { CORE_DESIGNS, DYNAMO_NODE, RAFT_LEADER } from './fault-table.ts'
+
+if (quickOr(true, false)) {
+  describeAvailability(DYNAMO_NODE, ['crash', 'cut outwards'], ['100ms'])
+  describeAvailability(RAFT_LEADER, ['crash'], ['100ms'])
+} else for (const design of CORE_DESIGNS) describeAvailability(design)
+
+describe('the lab of a row fails', { ...SLOW, timeout: 120_000 }, () => {
+  const add = simulatedTable()
+  const basic = { ...DYNAMO_NODE, settings: { ...DYNAMO_NODE.settings, routing: 'basic' } }
+  for (const [design, fault, timeout, claim] of [
+    [basic, 'crash', '100ms', 'unserved-ops'],
+    [basic, 'slow links', '3s', 'ratio'],
+    [RAFT_LEADER, 'slow links', '3s', 'unsent-ops'],
+  ]) {
+    const result = add(availabilityLab(design, fault, timeout))
+    test(`by ${claim}, for ${fault} of ${design.name}`, async () => {
+      const failed = (await result()).cases.flatMap(({ commands }) => commands).find(({ passed }) => !passed)
+      expect(failed?.command).toContain(claim)
+    })
+  }
+})
