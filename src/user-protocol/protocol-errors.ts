@@ -1,6 +1,8 @@
 /** Errors in a user's protocol, worded the same for real processes, `sim` and `explore`. */
+
 import { AssertionFailed } from '../protocol/assert.ts'
 import { nearestWord } from '../util/nearest-word.ts'
+import { runUserCallback } from '../util/user-callbacks.ts'
 
 /** A wrong use of `splitbrain/protocol`. The message says what to write instead. */
 export class ProtocolMistake extends Error {
@@ -157,7 +159,7 @@ export function explainError(error: unknown, context: string, fallback?: () => s
 /** Calls a user's function other than a handler, such as a rule, and rewords its errors with `explainError`. */
 export function callExplained<A, R>(context: string, userFunction: (argument: A) => R, argument: A): R {
   try {
-    return userFunction(argument)
+    return runUserCallback(() => userFunction(argument))
   } catch (error) {
     throw explainError(error, context)
   }

@@ -5,6 +5,7 @@ import type { TypedOption } from '../protocol/mode-commands.ts'
 import type { Arguments, CommandSyntax, Settings, SettingValue, SettingSpec as TypedSpec } from '../protocol/public/types.ts'
 import { messageOf } from '../util/error-message.ts'
 import { formatDuration, parseDuration } from '../util/units.ts'
+import { runUserCallback } from '../util/user-callbacks.ts'
 import type { Program } from './resolved-definition.ts'
 
 /** Converts a setting's name to its form in flags, front matter and `set`: `heartbeatMs` becomes `heartbeat-ms`. */
@@ -41,7 +42,7 @@ export function findSettingsConflict(program: Program, nodes: number, given: Tex
 /** Runs a protocol's `validate` function, and returns its sentence or null. If the function throws, its error is the sentence. */
 export function complaintOf(validate: () => unknown): string | null {
   try {
-    const complaint = validate() ?? null
+    const complaint = runUserCallback(validate) ?? null
     return complaint === null || typeof complaint === 'string' ? complaint : 'validate() must return an error message or null'
   } catch (error) {
     return `validate failed: ${messageOf(error)}`

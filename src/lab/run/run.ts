@@ -27,6 +27,7 @@ import { EnvironmentFailure, NodeDidNotStart } from '../../util/io/environment-e
 import { pauseWhileSuspended } from '../../util/io/process-suspension.ts'
 import { RunClock } from '../../util/io/run-clock.ts'
 import { KeyedMutex } from '../../util/io/semaphore.ts'
+import { timeUserCallbacks } from '../../util/user-callbacks.ts'
 import type { Client, LoadPlan } from '../../workload/types.ts'
 import { FaultWatch } from '../exercised/fault-watch.ts'
 import type { TimedVerdict } from '../expect/checks/unchecked-operations.ts'
@@ -186,7 +187,11 @@ export class Run implements RunPort {
       answerCodes: options.mode.data?.answerCodes,
     })
     this.#stallReporter = new StallReporter(this.events, this.ending)
-    if (hasRealUserCode(options)) this.clock.timeUserCode().onSlow = (who, handler) => this.#stallReporter.onSlowHandler(who, handler)
+    if (hasRealUserCode(options)) {
+      const timer = this.clock.timeUserCode()
+      timer.onSlow = (who, handler) => this.#stallReporter.onSlowHandler(who, handler)
+      this.#closers.push(timeUserCallbacks(timer))
+    }
     const stopStalls = watchStalls(
       (stall) => this.#onStall(stall),
       () => this.clock,

@@ -6,6 +6,7 @@ import type { ClusterSummary, NodeView, Settings, SubjectSpec } from '../../prot
 import { clusterSubject, hiddenInTable, processSubject } from '../../protocol/mode-subjects.ts'
 import type { Process } from '../../protocol/public/types.ts'
 import { messageOf } from '../../util/error-message.ts'
+import { runUserCallback } from '../../util/user-callbacks.ts'
 import { type Program, roleOf } from '../resolved-definition.ts'
 import { initialState } from '../run-handler.ts'
 import { typedSettings } from '../settings.ts'
@@ -94,7 +95,7 @@ export function summarize(
     row: liveRow(view),
   }))
   try {
-    const { facts, degraded } = summary(rows, typedSettings(program, settings))
+    const { facts, degraded } = runUserCallback(() => summary(rows, typedSettings(program, settings)))
     const shown = Object.entries(facts ?? {})
       .slice(0, MAX_FACTS)
       .map(([name, value]) => ({ name, value: String(toCell(value, MAX_SHOWN_CHARS) ?? 'none') }))

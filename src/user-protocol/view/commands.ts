@@ -1,7 +1,9 @@
 /** What a user's protocol adds to the prompt: the command `state`, the welcome banner, and event texts. */
+
 import type { EndpointId, MachineEvent } from '../../protocol/machine.ts'
 import type { ModeBanner, ModeCommandSpec } from '../../protocol/mode.ts'
 import { messageOf } from '../../util/error-message.ts'
+import { runUserCallback } from '../../util/user-callbacks.ts'
 import { isKeyValue, type Program } from '../resolved-definition.ts'
 import { KV_EXAMPLES, operationExample } from './declared-commands.ts'
 import { isEmitted, withoutRuntimeStamp } from './inspected-machine.ts'
@@ -58,7 +60,7 @@ function helpOfLine(program: Program, line: string): string | null {
 export function describeEvent({ definition: { describe } }: Program, node: EndpointId, event: MachineEvent): string | null {
   if (!isEmitted(node, event)) return null
   try {
-    const sentence = describe?.(withoutRuntimeStamp(event))
+    const sentence = describe && runUserCallback(() => describe(withoutRuntimeStamp(event)))
     if (sentence !== undefined) return sentence === null ? null : String(toCell(sentence))
   } catch (error) {
     return `your describe() function failed for the event ${event.type}: ${toCell(messageOf(error))}`

@@ -1,8 +1,10 @@
 /** Turns a protocol's operations, queries and actions into commands of the prompt. */
+
 import type { ClusterInspector, CommandSyntaxSpec, ModeCommandSpec, ModeData, ModeRequest, ViewCommandResult } from '../../protocol/mode.ts'
 import { argumentsOf, isFlag, refusedView } from '../../protocol/mode-commands.ts'
 import type { Arguments, CommandSyntax, QuerySpec } from '../../protocol/public/types.ts'
 import { messageOf } from '../../util/error-message.ts'
+import { runUserCallback } from '../../util/user-callbacks.ts'
 import { toOp, toResultValue } from '../operations.ts'
 import { isKeyValue, type Program } from '../resolved-definition.ts'
 import { complaintOf, optionsOf, typedSettings } from '../settings.ts'
@@ -77,7 +79,9 @@ export function dataOf(program: Program): ModeData {
     operationTimeoutMs: (f) => operations[f]?.timeoutMs,
     formatResult(request, value) {
       try {
-        const text = operations[request.f]?.format?.(toResultValue(request.f, value, program), requestArguments(program, request))
+        const text = runUserCallback(() =>
+          operations[request.f]?.format?.(toResultValue(request.f, value, program), requestArguments(program, request)),
+        )
         return text === undefined ? undefined : String(text)
       } catch (error) {
         return `${value ?? 'ok'} (format failed: ${messageOf(error)})`
@@ -132,7 +136,7 @@ async function runQuery(
   try {
     const { world, tooLarge } = await sampleWorld(program, cluster)
     if (tooLarge !== null) return refusedView(tooLarge)
-    const answer = spec.run(world, args)
+    const answer = runUserCallback(() => spec.run(world, args))
     if (!Array.isArray(answer)) {
       const { error } = (answer ?? {}) as { readonly error?: unknown }
       return refusedView(typeof error === 'string' ? error : `the query ${name} must return an array of lines, or { error }`)

@@ -4,6 +4,7 @@ import { VIEW_STYLES, type ViewLine, type ViewSpan } from '../../protocol/displa
 import type { ClusterInspector } from '../../protocol/mode.ts'
 import type { Id } from '../../protocol/public/types.ts'
 import { messageOf } from '../../util/error-message.ts'
+import { runUserCallback } from '../../util/user-callbacks.ts'
 import type { Program } from '../resolved-definition.ts'
 import type { Status } from './inspected-machine.ts'
 import { toCell } from './row.ts'
@@ -40,7 +41,7 @@ export function createView(program: Program): (cluster: ClusterInspector) => Pro
     try {
       const { world, tooLarge } = await sampleWorld(program, cluster)
       if (tooLarge !== null) return [`no view: ${tooLarge}`]
-      const lines = view(world)
+      const lines = runUserCallback(() => view(world))
       if (!Array.isArray(lines)) return ['view must return an array of lines']
       return lines.slice(0, MAX_VIEW_LINES).map(toViewLine)
     } catch (error) {

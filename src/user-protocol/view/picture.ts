@@ -3,6 +3,7 @@
 import { isNode } from '../../protocol/endpoint-ids.ts'
 import type { ModePicture, PicturedProcess } from '../../protocol/mode-picture.ts'
 import type { EmittedEvent, Picture, World } from '../../protocol/public/types.ts'
+import { runUserCallback } from '../../util/user-callbacks.ts'
 import { parseData, stringifyData } from '../data-text.ts'
 import { explainError, ProtocolMistake } from '../protocol-errors.ts'
 import type { Program } from '../resolved-definition.ts'
@@ -28,7 +29,7 @@ export function createPicture(program: Program, draw: (world: World) => Picture)
       const events = (type: string): readonly EmittedEvent[] => parseData(stringifyData(memoryOf(source).distinct(type).slice(-MAX_EVENTS)))
       const world = worldOf(program, { ...source, nodes: () => nodes }, processes, events)
       try {
-        return draw({ ...world, settings: { ...world.settings } })
+        return runUserCallback(() => draw({ ...world, settings: { ...world.settings } }))
       } catch (error) {
         const explained = explainError(error, 'picture')
         if (error instanceof ProtocolMistake) lasting = explained

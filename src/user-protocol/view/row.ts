@@ -1,7 +1,9 @@
 /** Builds a process's status row for the node table. The row's size is bounded, because every process reports it several times a second. */
+
 import type { Process, Role } from '../../protocol/public/types.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { formatBytes, isBytes } from '../../util/io/bytes.ts'
+import { runUserCallback } from '../../util/user-callbacks.ts'
 
 export type Cell = string | number | null
 export type Row = Readonly<Record<string, Cell>>
@@ -19,7 +21,7 @@ export function rowOf({ handlers }: Role, process: Process): Row {
   const { row } = handlers as { readonly row?: (process: Process) => object }
   if (row === undefined) return toRow({ ...process.memory, ...process.disk }, summarize, [process.disk, process.memory])
   try {
-    const columns = row(process)
+    const columns = runUserCallback(() => row(process))
     if (typeof columns !== 'object' || columns === null || Array.isArray(columns)) return { error: 'row must return an object' }
     return toRow(columns, toCell, [columns])
   } catch (error) {

@@ -1,6 +1,8 @@
 /** Turns a protocol's `subjects` into values that `expect` can test and that select processes in commands. */
+
 import type { SubjectSpec } from '../../protocol/mode.ts'
 import { messageOf } from '../../util/error-message.ts'
+import { runUserCallback } from '../../util/user-callbacks.ts'
 import { callExplained } from '../protocol-errors.ts'
 import type { Program } from '../resolved-definition.ts'
 import { sampleWorld } from './sampled-world.ts'
@@ -17,7 +19,7 @@ export function declaredSubjectsOf(program: Program): SubjectSpec[] {
       try {
         const value: unknown = callExplained(`in the subject "${name}"`, (texts: readonly string[]) => read(world, ...texts), given) ?? null
         if (value === null || (Array.isArray(value) && value.length === 0))
-          return whyNone === undefined ? null : { whyNone: String(whyNone(world, ...given)) }
+          return whyNone === undefined ? null : { whyNone: String(runUserCallback(() => whyNone(world, ...given))) }
         if (typeof value === 'string' || (typeof value === 'number' && !Number.isNaN(value))) return value
         if (Array.isArray(value) && value.every((id) => typeof id === 'string')) return value
         const { error } = value as { readonly error?: unknown }

@@ -9,6 +9,7 @@
  */
 import { appendFileSync, closeSync, openSync, readSync, statSync } from 'node:fs'
 import { hostNsAt, labNsAt, type SpeedChange, speedAt } from '../lab-time.ts'
+import { timeUserCallbacks } from '../user-callbacks.ts'
 import { type DilatedClock, LeaseFollower, LeaseGrantor, type SharedDilation } from './dilated-clock.ts'
 import { UserCodeTimer } from './user-code-timer.ts'
 
@@ -53,7 +54,8 @@ export class RunClock {
   static join({ startNs, speedFile, dilation, timesUserCode }: SharedClock): RunClock {
     const clock = new RunClock(BigInt(startNs), undefined, speedFile)
     if (dilation !== undefined) clock.#dilated = new LeaseFollower(dilation, () => clock.#hostNs())
-    if (timesUserCode) clock.timeUserCode()
+    // A thread that joins a clock serves only that run, and ends with it.
+    if (timesUserCode) timeUserCallbacks(clock.timeUserCode())
     return clock
   }
 

@@ -29,19 +29,23 @@ export class UserCodeTimer {
   readonly #dilated: DilatedClock | null
   readonly #thread = Number(basename(attempt(() => readlinkSync(procPath('thread-self'))) ?? '')) || UNKNOWN_THREAD
   #reading: { readonly atMs: number; readonly waitedMs: number | null } = { atMs: Number.NEGATIVE_INFINITY, waitedMs: null }
+  #isRunning = false
 
   constructor(dilated: DilatedClock | null) {
     this.#dilated = dilated
   }
 
-  /** Runs a step of the node or client `who`. */
+  /** Runs a step of the node or client `who`. A step within another one counts only as a part of that. */
   run<T>(who: string, step: () => T): T {
+    if (this.#isRunning) return step()
     if (performance.now() - this.#reading.atMs > RESOLUTION_MS) this.#read()
     const leave = this.#dilated?.enterUserCode(this.#thread)
     const startMs = performance.now()
+    this.#isRunning = true
     try {
       return step()
     } finally {
+      this.#isRunning = false
       const elapsedMs = performance.now() - startMs
       leave?.()
       this.#count(who, elapsedMs)

@@ -1,7 +1,7 @@
 /** Runs labs whose own code is too slow for their claims. Lab time must not wait for it, and no stall may excuse it. */
 
 import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { join, resolve } from 'node:path'
 import { execa } from 'execa'
 import { expect, test } from 'vitest'
 import { exit } from '../../../../src/util/exit-code-table.ts'
@@ -36,6 +36,7 @@ test.for([
   'timeout.md',
   'latency.md',
   'throughput.md',
+  'row.md',
   'client.md',
   'load-client.md',
   'late.md',
@@ -45,6 +46,17 @@ test.for([
   const { exitCode, suite } = await run(args.split(' '))
   skipIfStalled(suite, context)
   expect(exitCode, JSON.stringify(suite.cases)).toBe(exit.failed)
+})
+
+test.for(['row', 'workload', 'describe', 'always'])('a %s function that blocks is timed as a handler', async (name) => {
+  const cwd = freshFolder()
+  const source = readFileSync(join(ROOT, 'test/fixtures/slow-code/callbacks.js'), 'utf8')
+  writeFileSync(join(cwd, 'slow.js'), source.replace("SLOW = 'row'", `SLOW = '${name}'`))
+  const steps = name === 'always' ? '> wait 2s' : '> load start clients=1 rate=5/s\n> wait 2s\n> load stop'
+  writeFileSync(join(cwd, 'a.md'), `---\nmode: ./slow.js\nchecks: none\n---\n\`\`\`lab\n${steps}\n\`\`\`\n`)
+  const { stdout } = await execa(process.execPath, [COMMAND, 'run', 'a.md', '--json', '-'], { cwd, reject: false })
+  const [suite] = JSON.parse(stdout).suites
+  expect(readFileSync(resolve(cwd, suite.folder, 'events.jsonl'), 'utf8')).toContain('"slow-handler"')
 })
 
 test('a slow handler gets a warning only where the system does not report waits for a processor', async () => {
