@@ -223,7 +223,7 @@ function latencySpans({ p50Ms, p99Ms, behind }: ThroughputPoint): StyledRow {
       span('p99 ', 'dim'),
       span(formatLatencyMs(p99Ms)),
       span(' ms, ', 'dim'),
-      span(`${formatLatencyMs(behind.dueP99Ms)} since due`, 'warn'),
+      span(`${formatLatencyMs(behind.dueP99Ms)} ms since due`, 'warn'),
     ]
   return [span('p50 ', 'dim'), span(formatLatencyMs(p50Ms)), span('  p99 ', 'dim'), span(formatLatencyMs(p99Ms)), span(' ms', 'dim')]
 }

@@ -107,6 +107,7 @@ function glyphsTopic(leaderLabels: DisplayLabels | null, tolerates: number | nul
       ['20 ops/s', 'operations that end in a second, even by failure or timeout'],
       ['25 % succeed', 'the share of them that succeed; shown if many do not'],
       ['p50 3  p99 9 ms', 'half of the answers came within 3 ms, and 99 of 100 within 9 ms'],
+      ['813 ms since due', 'p99, counted from when a load should have sent each request'],
     ],
   }
 }

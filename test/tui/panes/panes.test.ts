@@ -138,6 +138,11 @@ describe('the header', () => {
     }
   })
 
+  it('gives the p99 from the due time its unit', () => {
+    const behind = { ...busy, throughput: [{ atNs: 19e9, ...point, behind: { dueP99Ms: 813, wantedRate: 200 } }] }
+    expect(header(behind, 100)[1]).toContain('813 ms since due')
+  })
+
   it('shows the same fault and throughput text in a second without operations', () => {
     const idle = { ...busy, throughput: [{ atNs: 19e9, ...point, p50Ms: null, p99Ms: null }] }
     const told = (scene: Scene, columns: number) => (header(scene, columns)[1] ?? '').replace(/p50 .*? ms.*?│ {2}/, '')
@@ -460,6 +465,7 @@ describe('help', () => {
 
   it('explains the numbers of the top row', () => {
     expect(helpRows(3).join('\n')).toMatch(/f=2 +this cluster[\s\S]*p50 3 +p99 9 ms +half of/)
+    expect(helpRows(3).join('\n')).toMatch(/\d+ ms since due +p99/)
   })
 
   it('is not truncated on a small screen, and moves a description that does not fit below its term', () => {
