@@ -5,6 +5,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Scene } from '../events/scene/scene.ts'
 import type { Answer, LabEvent } from '../lab/answer-types.ts'
+import { formatAnswerTable } from '../lab/language/answers/answer-format.ts'
 import { commandNameOfLine } from '../lab/language/command-classification.ts'
 import { givesVerdict } from '../lab/language/command-effect.ts'
 import { mayStillHappenSuffix, namesCommand } from '../lab/language/line-effect.ts'
@@ -228,7 +229,8 @@ class LineSession {
   #printAnswer(text: string, answer: Answer): void {
     this.#tally[answer.status]++
     this.#print(answerText(text, answer).lines)
-    // The note is printed as a comment, so that scripts that parse answers can ignore it.
+    // The table and the note are printed as comments, so that scripts that parse answers can ignore them.
+    this.#print(formatAnswerTable(answer)?.map((row) => `# ${row}`) ?? [])
     if (answer.note !== undefined) this.#print([`# ${printable(answer.note)}`])
     if (answer.status === 'ok' || !isAsserting(text)) return
     this.#exitCodes.push(answer.status === 'unknown' ? exit.unknown : exit.failed)

@@ -18,6 +18,8 @@ export interface Answer {
   readonly value?: string | null
   /** Set if `value` is not the user's data but a report in the lab's own words, such as that of `status` or `help`. */
   readonly isReport?: true
+  /** The figures of `text` as rows of cells, which a screen shows in its place. Labs compare only `text`. */
+  readonly table?: readonly (readonly string[])[]
   /** Set if a shell could not start a program. That is a failure of the environment, and not of the system under test. */
   readonly lacksProgram?: true
   /** The user's data inside `text`: the value that a `cas` found, a program's output, a reason that a user's protocol gave. */

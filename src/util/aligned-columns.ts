@@ -4,7 +4,8 @@ export function alignColumns(
   isRightAligned: (column: number) => boolean = () => false,
   widthOf: (text: string) => number = (text) => text.length,
 ): string[] {
-  const widths = (rows[0] ?? []).map((_, column) => Math.max(...rows.map((row) => widthOf(row[column] ?? ''))))
+  const longest = rows.reduce((most, row) => (row.length > most.length ? row : most), [])
+  const widths = longest.map((_, column) => Math.max(...rows.map((row) => widthOf(row[column] ?? ''))))
   const padded = (cell: string, column: number): string => {
     const padding = ' '.repeat(Math.max(0, (widths[column] ?? 0) - widthOf(cell)))
     return isRightAligned(column) ? padding + cell : cell + padding

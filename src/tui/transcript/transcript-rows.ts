@@ -1,6 +1,6 @@
 /** Renders the transcript of commands, results and events, wrapped to any width. */
 import type { LabEvent } from '../../lab/answer-types.ts'
-import { rephraseForScreen } from '../../lab/language/answers/answer-format.ts'
+import { formatAnswerTable, rephraseForScreen } from '../../lab/language/answers/answer-format.ts'
 import { mayStillHappenSuffix } from '../../lab/language/line-effect.ts'
 import { plural } from '../../util/plural.ts'
 import { ellipsize, printable, textWidth } from '../../util/text-width.ts'
@@ -225,7 +225,7 @@ function outcomeText(
     case 'answer': {
       const { lines, aside } = answerText(line, outcome.answer)
       return {
-        lines: outcome.answer.status === 'ok' ? lines : rephraseForScreen(lines),
+        lines: outcome.answer.status === 'ok' ? (formatAnswerTable(outcome.answer)?.map(printable) ?? lines) : rephraseForScreen(lines),
         aside,
         tone: answerTones[outcome.answer.status],
       }

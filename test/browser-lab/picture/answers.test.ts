@@ -1,6 +1,6 @@
 /** Tests what the clients show, and which of them get a seat. */
 import { expect, it } from 'vitest'
-import { clientsOf } from '../../../src/browser-lab/ui/picture/answers.ts'
+import { clientsOf, shownCommands } from '../../../src/browser-lab/ui/picture/answers.ts'
 import { withoutContexts } from '../../../src/browser-lab/ui/picture/client-look.ts'
 import { layOutCaptions } from '../../../src/browser-lab/ui/picture/labels/caption-layout.ts'
 import { Room } from '../../../src/browser-lab/ui/picture/labels/room.ts'
@@ -74,4 +74,17 @@ it('marks an answer as earlier once a repair follows it, but not one that comes 
   const events = [ask(1, 'c1'), ask(2, 'c2'), answer(1), { time: 9, type: 'undone', text: 'heal' }, answer(2)]
   const { requests } = events.reduce(reduceScene, emptyScene('raft', []))
   expect(requests.map(({ isEarlier }) => isEarlier)).toEqual([true, undefined])
+})
+
+it('shows each row of a table as a line, without the request before it', () => {
+  const table = [
+    ['requests', '712 ok', '0 fail'],
+    ['since due', '', 'p99 9 ms'],
+  ]
+  const commands = [
+    { atNs: 0, text: 'get a', author: 'person', answer: { status: 'ok', value: '1' } },
+    { atNs: 1, text: 'load stop', author: 'person', answer: { status: 'ok', text: '712 ok', table } },
+  ]
+  const shown = shownCommands({ ...emptyScene('raft', []), commands, operations: ['get'] })
+  expect(shown.map(({ answer }) => answer)).toEqual(['requests: 712 ok, 0 fail\nsince due: p99 9 ms'])
 })

@@ -57,7 +57,7 @@ it('frames redraw only changed rows and never clear the screen, idle or under lo
     await pause(LOADED_MS / 2)
   })
   session.type('load stop\r')
-  await session.sees(/ok [1-9]\d* ok, \d+ fail/)
+  await session.sees(/requests +[1-9]\d* ok +\d+ fail/)
   await windowOf(async () => {
     session.type('quit\r')
     await session.sees(/left 0/)

@@ -39,6 +39,15 @@ function rows(items: readonly TranscriptItem[], { columns = 80, height = 20, bac
 }
 
 describe('a command', () => {
+  it('shows the table of an answer in place of its text', () => {
+    const table = [
+      ['latency', 'p50 2 ms'],
+      ['requests', '712 ok', '0 fail'],
+    ]
+    const shown = rows([command('load stop', answer({ text: '712 ok, 0 fail; p50 2 ms', table }))])
+    expect(shown.slice(1)).toEqual(['  latency   p50 2 ms', '  requests  712 ok    0 fail'])
+  })
+
   it('says what a check waits for, until the check has ended', () => {
     const log = new TranscriptLog()
     const pending = { line: 'check', script: 1, sinceMs: 0, abort: new AbortController(), asked: true }

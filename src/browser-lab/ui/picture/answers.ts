@@ -23,13 +23,14 @@ export interface ShownCommand {
   readonly isRequest: boolean
 }
 
-/** Returns the newest command. Before it comes the newest request, unless the newest command needs the room for a report. */
+/** Returns the newest command. Before it comes the newest request, unless the newest command needs the room for a report or a table. */
 export function shownCommands({ commands, operations = [] }: PictureScene): readonly ShownCommand[] {
   const shown = commands.filter((command) => !UNSHOWN.includes(nameOf(command)))
   const newest = shown.at(-1)
   if (newest === undefined) return []
-  const isReport = (newest.answer as Answer | null)?.isReport === true
-  const request = isReport ? undefined : shown.slice(0, -1).findLast((command) => operations.includes(nameOf(command)))
+  const answer = newest.answer as Answer | null
+  const needsRoom = answer?.isReport === true || answer?.table !== undefined
+  const request = needsRoom ? undefined : shown.slice(0, -1).findLast((command) => operations.includes(nameOf(command)))
   return [...(request === undefined ? [] : [request]), newest].map((command) => ({
     ...describe(command),
     isRequest: operations.includes(nameOf(command)),
@@ -63,5 +64,11 @@ function describe(command: CommandScene): Omit<ShownCommand, 'isRequest'> {
   const { text } = command
   const answer = command.answer as Answer | null
   if (answer === null) return { text, status: 'waiting', answer: 'waiting…' }
-  return { text, status: answer.status, answer: rephraseForScreen(formatAnswer(answer, nameOf(command))).join('\n') }
+  const lines = answer.table?.map(rowText) ?? rephraseForScreen(formatAnswer(answer, nameOf(command)))
+  return { text, status: answer.status, answer: lines.join('\n') }
+}
+
+/** The space below the clients is too narrow for columns, so each row of a table becomes a line that can wrap. */
+function rowText([name, ...cells]: readonly string[]): string {
+  return `${name}: ${cells.filter((cell) => cell !== '').join(', ')}`
 }

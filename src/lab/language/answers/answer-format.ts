@@ -1,4 +1,5 @@
 /** Formats a command's answer as the lines that are printed and that lab files match against. */
+import { alignColumns } from '../../../util/aligned-columns.ts'
 import { escapeControls } from '../../../util/control-characters.ts'
 import { showRead, showValue } from '../../../util/quoted-text.ts'
 import { formatDuration } from '../../../util/units.ts'
@@ -44,6 +45,11 @@ export function rephraseForScreen([first, ...more]: readonly string[]): readonly
     .replace(/^(?:fail|unknown) check: (?=[^:]+: (?:invalid|unknown)$)/, '')
     .replace(/^(fail|unknown) ([\w-]+): /, '$1 ($2): ')
   return [line, ...more]
+}
+
+/** Returns the lines of the answer's table; null if it has none. */
+export function formatAnswerTable({ table }: Pick<Answer, 'table'>): string[] | null {
+  return table === undefined ? null : alignColumns(table)
 }
 
 /** The key-value commands that return the new value, which is printed after `ok`. */
