@@ -16,6 +16,8 @@ export const TRANSCRIPT_PHRASES: readonly PhraseChange[] = [...phrases.transcrip
 
 /** Rewrite rules, newest change first. They are chained: each applies to the result of the previous one. */
 const WORDING_CHANGES: readonly (readonly [now: RegExp, before: string])[] = [
+  // `load start` did not say that `rate=0` and `rate=max` mean no limit.
+  [/^(ok \d+ clients(?: on \d+ keys)?), with no limit on the rate/, '$1'],
   // `load stop` did not say how far the load had fallen behind.
   [/; (?:p99 [\d.]+ ms from when each request was due, )?[\d.]+ of [\d.]+ a second sent(?:, \d+ never)?$/, ''],
   // Dynamo's `converged` and `placement` named no cause.

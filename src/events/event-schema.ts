@@ -51,6 +51,7 @@ const statusRow = fields({
   quorums: optional(list(fields({ request: text, quorum: oneOf('R', 'W'), needed: upTo(MAX_NODES), replies: list(text) }))),
 })
 const answer = fields({
+  table: optional(list(list(text))),
   status: oneOf('ok', 'fail', 'unknown', 'refused'),
   ms: number,
   code: optional(text),
@@ -186,6 +187,11 @@ const SCHEMAS: Readonly<Record<KnownEvent['type'], TypePredicate>> = {
   health: fields({ which: oneOf('observed', 'predicted'), state: health, why: text, fromNs: optional(number) }),
   fault: fields({ command: optional(text), beganNs: optional(number) }),
   undone: fields({ command: optional(text), beganNs: optional(number), restartsLive: optional(boolean) }),
+  shortfall: fields({
+    shortfall: nullable(
+      fields({ p99Ms: nullable(number), dueP99Ms: nullable(number), unsent: number, wantedRate: number, reachedRate: number }),
+    ),
+  }),
   broken: fields({ rule: optional(text), writes: optional(list(fields({ client: text, f: text, key: nullable(text) }))) }),
   command: fields({ author: text, request: optional(fields({ client: text, f: text, key: optional(text), value: optional(text) })) }),
   answer: fields({ command: text, author: text, answer: nullable(answer), sinceNs: optional(number), clock: optional(text) }),

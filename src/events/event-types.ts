@@ -20,6 +20,7 @@ import type { HealthState, ModeBanner, ReadSource, StatusFact } from '../protoco
 import type { NodeProgress } from '../protocol/node-progress.ts'
 import type { FaultTimer } from './fault-timers.ts'
 import type { VerdictRow } from './history-verdicts.ts'
+import type { LoadShortfall } from './load-shortfall-types.ts'
 import type { CheckedPicture } from './picture-check.ts'
 import type { StyledRange } from './view-styles.ts'
 
@@ -293,6 +294,8 @@ type NoticeEvent =
       readonly writes?: readonly LoggedWrite[]
       readonly state?: readonly RuleStateRow[]
     }
+  /** How far the loads had fallen behind when the user asked for a report; null if they had kept their rate. It has no text. */
+  | { readonly type: 'shortfall'; readonly shortfall: LoadShortfall | null }
   /** A command was issued. `scripted` is set if it came from a lab file instead of the user. */
   | { readonly type: 'command'; readonly author: string; readonly scripted?: boolean; readonly request?: ClientRequest }
   /** A command was answered. `sinceNs` is the time at which the command was issued. */

@@ -7,6 +7,7 @@ import type { Answer, LabEvent } from './answer-types.ts'
 import { AddedWaits } from './exercised/added-waits.ts'
 import { BackgroundWork } from './exercised/background-work.ts'
 import { UnusedNames } from './exercised/unused-names.ts'
+import type { Omission } from './expect/omission-types.ts'
 
 export type VariableValue = readonly EndpointId[] | string | number | null
 
@@ -47,6 +48,8 @@ export type ScheduleKind = 'every' | 'fault'
 export class Session {
   readonly patience: number
   readonly variables = new Map<string, VariableValue>()
+  /** What the latencies behind each variable leave out. Every `let` replaces its variable's entry. */
+  readonly omissions = new Map<string, Omission | undefined>()
   /**
    * The numeric variables kept from before the last `reset`. The transcript starts at that reset, so it lacks the `let` commands that
    * defined them.

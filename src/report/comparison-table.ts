@@ -1,16 +1,18 @@
 /** Builds the table that compares the configurations of a lab: one row each, with its verdict, availability and latency. */
 
+import type { DueLatency } from '../events/load-shortfall-types.ts'
 import { groupBy } from '../util/group-by.ts'
 import { minSamplesFor } from '../util/percentile.ts'
 import { formatReportDuration } from './formats/reporter-phrases.ts'
 import { simulationNotes, titleWithSimulation } from './formats/simulation-phrases.ts'
-import { describeShortfall } from './load-shortfall.ts'
-import type { NamedVerdict, RequestSummary, SuiteResult } from './result.ts'
+import { describeRate } from './load-shortfall.ts'
+import type { NamedVerdict, SuiteResult } from './result.ts'
 import { runName } from './run-name.ts'
 import type { Table, TableLayout } from './table.ts'
 import { resultCell, verdictsOf } from './verdict-table.ts'
 
-const COLUMNS = ['configuration', 'result', 'verdict', 'availability', 'p50', 'p99', 'served']
+const COLUMNS = ['configuration', 'result', 'verdict', 'availability', 'p50', 'p99']
+const DUE_COLUMN = 'due p99'
 const NOT_MEASURED = '–'
 
 /** Returns a table for each lab that ran with a matrix or with settings from the command line. */
@@ -20,10 +22,11 @@ export function comparisonTables(all: readonly SuiteResult[], layout: TableLayou
   return [...groupBy(suites, ({ file }) => file)].map(([file, own]) => ({
     kind: 'comparison',
     title: titleWithSimulation(layout === 'text' ? file : (own[0]?.title ?? file), own),
-    head: COLUMNS,
+    head: [...COLUMNS, ...(hasShortfall(own) ? [DUE_COLUMN] : []), 'served'],
     rows: rowsOf(own),
     notes,
     listColumn: COLUMNS.indexOf('verdict'),
+    ...(hasShortfall(own) && { maySplit: true }),
   }))
 }
 
@@ -32,8 +35,11 @@ function notesOf(suites: readonly SuiteResult[]): readonly string[] {
     'Availability is the share of time in which clients were served within a second.',
     `p50 and p99 cover the served requests, and need ${minSamplesFor(0.5)} and ${minSamplesFor(0.99)} of them.`,
   ]
+  if (hasShortfall(suites)) notes.push(`${DUE_COLUMN} counts from when the load's rate made each request due.`)
+  if (hasShortfall(suites) && suites.some((suite) => dueLatencyOf(suite)?.isDueP99LowerBound))
+    notes.push('> marks a lower bound: over 1 % of the requests were never served.')
   for (const suite of suites.filter(({ round }) => round === 1))
-    if (suite.shortfall !== undefined) notes.push(`${runName(suite)}: ${describeShortfall(suite.shortfall)}.`)
+    if (suite.shortfall !== undefined) notes.push(`${runName(suite)}: ${describeRate(suite.shortfall)}.`)
   if (suites.some(({ earlier }) => earlier !== undefined)) notes.push('The verdict and the figures start at the last reset.')
   if (suites.some(({ round }) => round > 1)) notes.push('Verdict and latency are those of the worst round.')
   if (suites.some(({ configurationChanges }) => configurationChanges !== undefined))
@@ -56,6 +62,7 @@ function rowsOf(suites: readonly SuiteResult[]): readonly (readonly string[])[] 
     `${availabilityCell(rounds)}${rounds.some(hasEndedEarly) ? '*' : ''}`,
     latencyCell(rounds, 'p50Ms', 0.5),
     latencyCell(rounds, 'p99Ms', 0.99),
+    ...(hasShortfall(suites) ? [dueLatencyCell(rounds)] : []),
     sumOf(rounds, 'total') === 0 ? NOT_MEASURED : `${sumOf(rounds, 'served')}/${sumOf(rounds, 'total')}`,
   ])
 }
@@ -96,12 +103,32 @@ function latencyCell(rounds: readonly SuiteResult[], field: 'p50Ms' | 'p99Ms', f
   const latenciesMs = rounds.flatMap(({ requests }) =>
     requests && requests.served >= minSamplesFor(fraction) ? (requests[field] ?? []) : [],
   )
+  return worstLatency(latenciesMs)
+}
+
+function dueLatencyCell(rounds: readonly SuiteResult[]): string {
+  const figures = rounds.map(dueLatencyOf)
+  const sign = figures.some((figure) => figure?.isDueP99LowerBound) ? '>' : ''
+  return sign + worstLatency(figures.flatMap((figure) => figure?.dueP99Ms ?? []))
+}
+
+/** A result of an earlier version has this figure only in its shortfall. */
+function dueLatencyOf({ shortfall, requests }: SuiteResult): Partial<DueLatency> | undefined {
+  return shortfall ?? requests
+}
+
+/** The column is left out if every load kept its rate, since it would repeat p99. */
+function hasShortfall(suites: readonly SuiteResult[]): boolean {
+  return suites.some(({ shortfall }) => shortfall !== undefined)
+}
+
+function worstLatency(latenciesMs: readonly number[]): string {
   if (latenciesMs.length === 0) return NOT_MEASURED
   const ms = Math.max(...latenciesMs)
   return ms >= 1000 ? `${(ms / 1000).toFixed(1)}s` : `${ms.toFixed(ms < 10 ? 1 : 0)}ms`
 }
 
-function sumOf(rounds: readonly SuiteResult[], field: keyof RequestSummary): number {
+function sumOf(rounds: readonly SuiteResult[], field: 'total' | 'served' | 'measuredMs' | 'unservedMs'): number {
   return rounds.reduce((sum, { requests }) => sum + (requests?.[field] ?? 0), 0)
 }
 

@@ -5,10 +5,10 @@
 
 import type { Verdict } from '../checkers/checker.ts'
 import type { LabEvent } from '../events/event-types.ts'
+import type { DueLatency, LoadShortfall } from '../events/load-shortfall-types.ts'
 import type { ResultFacts } from '../protocol/machine.ts'
 import type { HealthState } from '../protocol/mode.ts'
 import type { Exercised } from './exercised.ts'
-import type { LoadShortfall } from './load-shortfall.ts'
 import type { OmittedRounds } from './omitted-rounds.ts'
 import type { LabNote, LabWarning } from './warning.ts'
 
@@ -213,7 +213,7 @@ export interface Diagnosis {
 }
 
 /** The clients' requests since the last `reset`, without the reads of checkers and the administration of the cluster. */
-export interface RequestSummary {
+export interface RequestSummary extends Partial<DueLatency> {
   readonly total: number
   /** The requests that succeeded, or failed because of the data, as a `cas` that found another value does. */
   readonly served: number
@@ -297,9 +297,9 @@ export interface SuiteResult {
   readonly historyVerdicts?: readonly NamedVerdict[]
   /**
    * Number of operations by outcome (`info` means unknown) since the last `reset`. Covers the user and the load generator, but not the
-   * reads that checkers make at the end.
+   * reads that checkers make at the end. `conflicts` is the part of `fail` that has the code `conflict`, and is absent if none has.
    */
-  readonly operations: { readonly ok: number; readonly fail: number; readonly info: number }
+  readonly operations: { readonly ok: number; readonly fail: number; readonly info: number; readonly conflicts?: number }
   /** The most frequent error texts since the last `reset`, in that order. Those of the final reads count too. Absent if there are none. */
   readonly clientErrors?: readonly ClientError[]
   /** Present with `configuration`, if a cluster ran. */

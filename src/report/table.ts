@@ -11,6 +11,8 @@ export interface Table {
   readonly notes: readonly string[]
   /** The column whose cells are lists with commas. The columns after it hold figures. */
   readonly listColumn?: number
+  /** Set if text that is too wide may show the figures as a second table, which repeats the first column. */
+  readonly maySplit?: boolean
 }
 
 /** `text` is narrow, and names a lab by its file. `document` may be wide, and names a lab by its title. */

@@ -2,6 +2,7 @@
 
 import { exit } from '../util/exit-code-table.ts'
 import { groupBy } from '../util/group-by.ts'
+import { plural } from '../util/plural.ts'
 import { combineExitCodes, exitCodeLabel, exitOfSuite, suiteLabel } from './exit-codes.ts'
 import { titleWithSimulation } from './formats/simulation-phrases.ts'
 import type { RunResult, SuiteResult } from './result.ts'
@@ -115,8 +116,11 @@ export function verdictsOf({ verdicts, historyVerdicts = verdicts, checks }: Sui
   return new Map(inOrderOfChecking.map(({ name, verdict }) => [name, verdict]))
 }
 
-function operationCounts({ operations: { ok, fail, info } }: SuiteResult): string {
-  const parts = [`${ok} ok`, ...(fail > 0 ? [`${fail} fail`] : []), ...(info > 0 ? [`${info} unknown`] : [])]
+function operationCounts({ operations: { ok, fail, info, conflicts = 0 } }: SuiteResult): string {
+  const parts = [`${ok} ok`]
+  if (fail > conflicts) parts.push(`${fail - conflicts} fail`)
+  if (info > 0) parts.push(`${info} unknown`)
+  if (conflicts > 0) parts.push(plural(conflicts, 'conflict'))
   return parts.join(', ')
 }
 

@@ -78,3 +78,13 @@ test('the result of an earlier version shows only what is certain', () => {
   expect(rowOf({ verdicts: invalid }).verdict).toBe('not linearizable')
   expect(rowOf({ verdicts: invalid, earlier: ['before-reset'] }).verdict).toBe('linearizable unknown')
 })
+
+test('the p99 from the due time is a column once a load has fallen behind', () => {
+  const shortfall = { p99Ms: 20, dueP99Ms: 1124, isDueP99LowerBound: true, unsent: 790, wantedRate: 100, reachedRate: 21 }
+  const calm = suite({ configuration: 'dynamo', requests: { ...requests, dueP99Ms: 12 } })
+  const behind = run(suite({ configuration: 'raft', requests, shortfall }), calm, suite({ configuration: 'primary', requests }))
+  const [table] = tablesOf(parseRunResult(toJson(behind)) ?? run(), 'text')
+  expect(table.rows.map((row) => row[table.head.indexOf('due p99')])).toEqual(['>1.1s', '12ms', '–'])
+  expect(textTables([table]).filter(({ length }) => length > 80)).toEqual([])
+  expect(tablesOf(run(calm), 'text')[0].head).not.toContain('due p99')
+})

@@ -3,13 +3,13 @@
 import { waitUntilReady } from '../cluster-readiness.ts'
 import { assertsFailedOperations } from '../exercised/asserted-failure.ts'
 import { warnIfMiscounted } from '../exercised/counter-warnings.ts'
-import { warnIfLatencyOmitted } from '../exercised/omitted-latency.ts'
 import { warnIfCountedEarlier, warnIfNoOperation } from '../exercised/stale-evidence.ts'
 import { warnIfOnlyPredicted } from '../exercised/unconfirmed-health.ts'
 import type { AlwaysMonitor } from '../expect/always-monitor.ts'
 import { executeExpect } from '../expect/claim-wait.ts'
 import { createFactReader } from '../expect/fact-reader.ts'
 import { holdsIn } from '../expect/health-expectation.ts'
+import { omissionToStore } from '../expect/omission.ts'
 import type { AssertionCommand, Expectation, SettingChange } from '../language/command-ast.ts'
 import { type CommandScope, resolveNodes } from './command-context.ts'
 import { type CommandOutcome, ok, Refusal } from './command-outcome.ts'
@@ -57,7 +57,6 @@ async function expectAndWarn(scope: CommandScope, expectation: Expectation): Pro
   warnIfMiscounted(scope, expectation, isFirst && !sawEffect)
   warnIfNoOperation(scope, expectation)
   warnIfCountedEarlier(scope, expectation)
-  warnIfLatencyOmitted(scope, expectation)
   if (holdsIn(expectation, 'degraded') && holdsIn(expectation, 'unhealthy')) scope.run.faultWatch.onFailureClaimed()
   await warnIfOnlyPredicted(scope, expectation)
   return outcome
@@ -75,11 +74,14 @@ async function executeLet(scope: CommandScope, command: Extract<AssertionCommand
   if (command.value.kind === 'set') {
     const { ids } = await resolveNodes(scope, command.value.set)
     session.variables.set(command.variable, ids)
+    session.omissions.delete(command.variable)
     return ok(`$${command.variable} is ${ids.join(' ')}`)
   }
   const [observation, ...more] = await (await createFactReader(scope, command.value.fact))()
   if (observation === undefined || more.length > 0) throw new Refusal('"let" stores exactly one value, so ask about exactly one node')
   if (observation.silent !== undefined) throw new Refusal(`${observation.of} cannot be determined: ${observation.silent}`)
   session.variables.set(command.variable, observation.ids ?? observation.value)
-  return ok(`$${command.variable} is ${observation.value ?? 'none'}`)
+  session.omissions.set(command.variable, omissionToStore(observation.omission, command.variable))
+  const outcome = ok(`$${command.variable} is ${observation.value ?? 'none'}`)
+  return observation.remark === undefined ? outcome : { ...outcome, note: observation.remark }
 }

@@ -16,6 +16,7 @@ import { showValue } from '../../util/quoted-text.ts'
 import { isObject } from '../../util/schema.ts'
 import { type TextTableRow, tableLines } from '../../util/text-table.ts'
 import { wrapLine } from '../../util/text-width.ts'
+import { shortfallSince } from '../exercised/load-shortfall.ts'
 import { warnIfChecksStale } from '../exercised/stale-evidence.ts'
 import { checksInUse } from '../expect/checks/check-runner.ts'
 import { runChecks } from '../expect/checks/check-sequence.ts'
@@ -263,6 +264,7 @@ async function check(scope: CommandScope, name: string | null): Promise<CommandO
 
 async function writeReport({ run }: CommandScope): Promise<CommandOutcome> {
   run.history.settle()
+  if (run.load.starts > 0) run.events.emit('shortfall', undefined, { shortfall: shortfallSince(run, 0) })
   await run.events.settle()
   const file = join(run.folder.path, 'report.html')
   const bytes = await labComputer().writePage(run.folder.path, file)

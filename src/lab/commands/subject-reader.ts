@@ -1,6 +1,7 @@
 /** Reads a mode's subject, such as `copies(log)`, from the running cluster. */
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { ClusterInspector, Mode, SubjectSpec } from '../../protocol/mode.ts'
+import type { Omission } from '../expect/omission-types.ts'
 import type { SubjectCall } from '../language/command-ast.ts'
 import { clusterPortOf } from '../run/cluster-inspector.ts'
 import type { Run } from '../run/run.ts'
@@ -17,6 +18,10 @@ export interface FactObservation {
   readonly silent?: string
   /** The reason why the value is only a lower bound. A comparison that a higher value would change is undecided. */
   readonly mayGrow?: string
+  /** Set if the value rests on a latency that leaves requests out. */
+  readonly omission?: Omission | undefined
+  /** A remark on the value, for the text of a failed claim. */
+  readonly remark?: string
   /** Explains a null value, and says what to type. */
   readonly whyNone?: string
 }

@@ -10,7 +10,7 @@ import type { CheckResult } from '../../report/result.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { abortableDelay, type CommandScope } from '../commands/command-context.ts'
 import { excuseOfClaim } from '../commands/stall-excuse.ts'
-import { warnIfLatencyOmitted } from '../exercised/omitted-latency.ts'
+import { omittedSoFar, warnIfLatencyOmitted } from '../exercised/omitted-latency.ts'
 import { warnIfNoOperation, warnOfStaleEvidence } from '../exercised/stale-evidence.ts'
 import type { Expectation } from '../language/command-ast.ts'
 import type { Run } from '../run/run.ts'
@@ -20,6 +20,7 @@ import type { ClaimEvaluation, ClaimEvaluator } from './claim-evaluation.ts'
 import { FAULT_SETTLE_MS } from './claim-wait.ts'
 import { EffectWatch } from './effect-watch.ts'
 import { createEvaluator } from './expectation-evaluator.ts'
+import type { OmittedRequests } from './omission-types.ts'
 
 const POLL_MS = 100
 /** The interval while a fault command runs. The `restart` of a running node may be over in less than `POLL_MS`. */
@@ -53,6 +54,8 @@ interface ArmedRule {
   lastEvaluation: ClaimEvaluation | null
   /** The conclusive evaluations on the current cluster. */
   evidence: Evidence
+  /** The requests with which the rule might not have held. */
+  omitted: OmittedRequests | undefined
   judgement: AlwaysResult | null
 }
 
@@ -85,6 +88,7 @@ export class AlwaysMonitor {
       brokenSinceNs: null,
       lastEvaluation: null,
       evidence: NO_EVIDENCE,
+      omitted: undefined,
       judgement: null,
     }
     rule.evaluate = await this.#createEvaluator(rule)
@@ -213,7 +217,7 @@ export class AlwaysMonitor {
     if (coverageOf(rule.evidence, last) === 'stale')
       warnOfStaleEvidence(scope, `"always ${rule.expectation.text}" was not judged after "${last?.text}": ${whyUndecided(rule)}`)
     warnIfNoOperation(scope, rule.expectation)
-    warnIfLatencyOmitted(scope, rule.expectation)
+    warnIfLatencyOmitted(scope, rule.expectation, rule.omitted)
   }
 
   async #finalResult(rule: ArmedRule, patient: boolean): Promise<AlwaysResult> {
@@ -253,6 +257,8 @@ export class AlwaysMonitor {
     const scope = this.#scopeOf(rule)
     const evaluation = await this.#evaluate(rule, scope)
     rule.lastEvaluation = evaluation
+    // A rule with `within` tolerates a passing violation, so only its last evaluation counts.
+    rule.omitted = rule.expectation.time?.kind === 'within' ? evaluation.omitted : omittedSoFar(rule.omitted, evaluation)
     // Ignore an inconclusive poll, as when a node does not answer. A history check is the exception: it runs only once, so its result is
     // then `unknown`.
     const undecided = evaluation.undecided && !isCheckerVerdict(rule)

@@ -1,4 +1,5 @@
 import type { ClusterInspector } from '../../protocol/mode.ts'
+import type { OmittedRequests } from './omission-types.ts'
 
 /** `earlier` is as in `FactReader`. */
 export type ClaimEvaluator = (earlier?: ClusterInspector) => Promise<ClaimEvaluation>
@@ -15,6 +16,8 @@ export interface ClaimEvaluation {
   /** Set if the claim holds only through a failure that the nodes have yet to notice. Labs use such a claim to wait until they have. */
   readonly isFailureUnnoticed?: boolean
   readonly actual: string
+  /** Set if the claim holds, but might not with these requests, which a latency leaves out. */
+  readonly omitted?: OmittedRequests
   /** The violation that a check found. It is shown to the user when `expect not …` asked for a violation. */
   readonly wanted?: string
   /** The check that found it. */

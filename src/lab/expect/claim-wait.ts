@@ -4,6 +4,7 @@ import { INVARIANTS_CHECK } from '../../protocol/mode-checks.ts'
 import { abortableDelay, type CommandScope, noteAddedWait } from '../commands/command-context.ts'
 import { type CommandOutcome, fail, ok, unknown } from '../commands/command-outcome.ts'
 import { findSubject } from '../commands/subject-reader.ts'
+import { omittedSoFar, warnIfLatencyOmitted } from '../exercised/omitted-latency.ts'
 import { warnOfScheduledChange } from '../exercised/stale-evidence.ts'
 import type { Expectation } from '../language/command-ast.ts'
 import { DEFAULT_WITHIN_MS } from '../language/parser/expectation-parser.ts'
@@ -17,6 +18,7 @@ import { changeAheadOf, EffectWatch } from './effect-watch.ts'
 import { createEvaluator } from './expectation-evaluator.ts'
 import { debounceHealth } from './health-expectation.ts'
 import { heldBefore } from './held-before.ts'
+import type { OmittedRequests } from './omission-types.ts'
 import { expectRecovered } from './recovery.ts'
 
 const POLL_MS = 20
@@ -48,16 +50,24 @@ export async function executeExpect(scope: CommandScope, expectation: Expectatio
   const plain = await createEvaluator(scope, expectation)
   const startNs = run.clock.nowNs()
   const time = timeBoundOf(scope, expectation)
+  const mustLast = time?.kind === 'for' || time?.steadyMs !== undefined
+  let omitted: OmittedRequests | undefined
   const poll: Poll = {
     scope,
     expectation,
-    evaluate: async (earlier) => debounceHealth(scope, expectation, await plain(earlier)),
+    async evaluate(earlier) {
+      const evaluation = await plain(earlier)
+      if (earlier === undefined) omitted = mustLast && evaluation.holds ? omittedSoFar(omitted, evaluation) : evaluation.omitted
+      return debounceHealth(scope, expectation, evaluation)
+    },
     pollMs: queriesEveryNode(scope, expectation) ? LIVE_POLL_MS : POLL_MS,
     withinMs: (time?.ms ?? 0) * scope.session.patience,
     elapsedMs: () => (run.clock.nowNs() - startNs) / 1e6,
   }
   const outcome = await judge(poll, time)
-  return signal.aborted ? unknown('interrupted', `${expectation.text}: the wait was cancelled`) : outcome
+  if (signal.aborted) return unknown('interrupted', `${expectation.text}: the wait was cancelled`)
+  if (outcome.status === 'ok') warnIfLatencyOmitted(scope, expectation, omitted)
+  return outcome
 }
 
 /** The outcome does not count if the signal has aborted. */

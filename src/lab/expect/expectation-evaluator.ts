@@ -21,6 +21,8 @@ import type { ClaimEvaluator } from './claim-evaluation.ts'
 import { operandValue } from './counter-claims.ts'
 import { createFactReader, loadConflictsIn } from './fact-reader.ts'
 import { evaluateHealth } from './health-expectation.ts'
+import { decisiveOmission } from './omission.ts'
+import type { OmittedRequests } from './omission-types.ts'
 
 type Comparison = Extract<Claim, { kind: 'comparison' }>
 
@@ -42,12 +44,18 @@ async function comparisonEvaluator(scope: CommandScope, comparison: Comparison, 
   const { not } = expectation
   const reading = await createFactReader(scope, fact)
   const wanted = operandValue(scope.session, operand)
+  const limit = { value: wanted, omission: operand.kind === 'variable' ? scope.session.omissions.get(operand.name) : undefined }
   const rules = comparisonRulesOf(scope, comparison)
   // The absence of a leader is no evidence that the leader is another node.
   const needsValue = wanted !== null && fact.kind === 'mode' && isLeaderSubject(scope.run.mode, fact.name)
   const named = operand.kind === 'variable' ? ` ($${operand.name} = ${wanted ?? 'none'})` : ''
   const unit = fact.kind === 'application' && fact.name === 'outage' ? 'ms' : ''
-  const describe = (shown: FactObservation | undefined): string => `${shown?.of ?? 'it'} = ${shown?.value ?? 'none'}${unit}${named}`
+  const describe = (shown: FactObservation | undefined): string => {
+    const remark = shown?.remark === undefined ? '' : ` (${shown.remark})`
+    return `${shown?.of ?? 'it'} = ${shown?.value ?? 'none'}${unit}${remark}${named}`
+  }
+  const omittedIn = (observation: FactObservation): OmittedRequests | undefined =>
+    decisiveOmission(observation, limit, (left, right) => compareValues(left, op, right, rules) !== not)
   const decide = (observation: FactObservation): FactObservation => {
     const { value, mayGrow } = observation
     if (mayGrow === undefined) return observation
@@ -67,7 +75,10 @@ async function comparisonEvaluator(scope: CommandScope, comparison: Comparison, 
       warnIfConstant(scope, expectation, comparison, { wanted, observed: observations.map(({ value }) => value) })
     const conflicts = wrong === undefined ? 0 : loadConflictsIn(scope, fact)
     const note = conflicts === 0 ? '' : ` (with ${plural(conflicts, 'conflict')} of the load, which unserved-ops does not count)`
-    return { holds: wrong === undefined, undecided: false, actual: `${describe(wrong ?? observations[0])}${note}` }
+    const actual = `${describe(wrong ?? observations[0])}${note}`
+    if (wrong !== undefined) return { holds: false, undecided: false, actual }
+    const omitted = observations.map(omittedIn).find((each) => each !== undefined)
+    return { holds: true, undecided: false, actual, ...(omitted !== undefined && { omitted }) }
   }
 }
 

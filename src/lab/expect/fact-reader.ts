@@ -2,6 +2,7 @@
 
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { ClusterInspector, HealthState } from '../../protocol/mode.ts'
+import { plural } from '../../util/plural.ts'
 import { type CommandScope, resolveNodes } from '../commands/command-context.ts'
 import { Refusal } from '../commands/command-outcome.ts'
 import { type FactObservation, findSubject, readSubject } from '../commands/subject-reader.ts'
@@ -11,10 +12,12 @@ import type { CountBaseline } from '../session.ts'
 import { readAnomalies } from './anomaly-subject.ts'
 import { observeApplication } from './application-facts.ts'
 import { measureClockOffset } from './clock-offset.ts'
+import { unsentSince } from './due-waits.ts'
 import { lamportTime, lastSentMessage, orderOfEvents } from './happened-before-queries.ts'
 import { countLoadConflicts, countOperations } from './history-queries.ts'
-import { countOf, type LatencyFact, latencyMs, minSamplesOf, unsentSince, waitsSince } from './latency-statistics.ts'
+import { countOf, countUnserved, type LatencyFact, latencyMs, minSamplesOf, waitsSince } from './latency-statistics.ts'
 import { linkCounters, type MetricCounters, nodeCounters, sumCounter, USAGE_METRICS } from './metric-counters.ts'
+import { omissionOfLatency, omissionOfRatio, roundRatio } from './omission.ts'
 
 /** With `earlier`, a subject of the mode and `failed` are read from that state of the cluster. */
 export type FactReader = (earlier?: ClusterInspector) => Promise<readonly FactObservation[]>
@@ -173,7 +176,10 @@ function latency({ run, session }: CommandScope, { of, isFromDue }: LatencyFact)
   const waits = waitsSince(run.history.events(), run.load.schedule, session.mark.ns, isFromDue)
   const value = latencyMs(waits, of)
   const silent = `${countOf(waits)} answers are too few to compute this latency; at least ${minSamplesOf(of)} are needed`
-  return { of: name, value, ...(value === null && { silent }) }
+  if (value === null) return { of: name, value, silent }
+  if (!isFromDue) return { of: name, value, omission: omissionOfLatency(run, session.mark.ns, of, value) }
+  if (Number.isFinite(value)) return { of: name, value }
+  return { of: name, value, remark: `${countUnserved(waits)} of ${plural(countOf(waits), 'request')} never served` }
 }
 
 function ratio({ session }: CommandScope, { over, under }: Extract<Fact, { kind: 'ratio' }>): FactObservation {
@@ -182,7 +188,10 @@ function ratio({ session }: CommandScope, { over, under }: Extract<Fact, { kind:
   if (typeof a !== 'number' || typeof b !== 'number')
     throw new Refusal(`${of} needs two numbers: $${over} is ${describeVariable(a)}, $${under} ${describeVariable(b)}`)
   if (b === 0) return { of, value: null, silent: `$${under} is 0` }
-  return { of, value: Math.round((a / b) * 1e3) / 1e3 }
+  if (Number.isNaN(a / b)) return { of, value: null, silent: `$${over} and $${under} are both infinite` }
+  const { omissions } = session
+  const omission = omissionOfRatio({ value: a, omission: omissions.get(over) }, { value: b, omission: omissions.get(under) })
+  return { of, value: roundRatio(a / b), omission }
 }
 
 function describeVariable(value: unknown): string {

@@ -61,6 +61,12 @@ export function countLoadConflicts(history: EventColumns, baseline: Baseline): n
   return countCompletions(history, baseline, null, (at) => isConflict(at) && !isUserClient(history.clientAt(at) ?? ''))
 }
 
+/** Counts the operations of all clients that were answered with `conflict`, as `load stop` does. The history calls that of a `cas` `differs`. */
+export function countConflicts(history: EventColumns): number {
+  const isConflict = (at: number): boolean => history.typeAt(at) === 'fail' && ['conflict', 'differs'].includes(history.errorAt(at) ?? '')
+  return countCompletions(history, { ns: 0 }, null, isConflict)
+}
+
 export function isServedAt(history: EventColumns, at: number): boolean {
   return isServedBy({ type: history.typeAt(at), error: history.errorAt(at), served: history.isMarkedServedAt(at) })
 }

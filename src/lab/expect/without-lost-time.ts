@@ -4,17 +4,22 @@ import type { CommandScope } from '../commands/command-context.ts'
 import type { Expectation, Fact } from '../language/command-ast.ts'
 import type { LostTime } from '../run/host/lost-time.ts'
 import { counterClaimOf, SUCCESS_COUNTERS } from './counter-claims.ts'
+import { unsentSince } from './due-waits.ts'
 import { effectTimeMs } from './effect-time.ts'
 import { createFactReader } from './fact-reader.ts'
 import { countOperations, unservedSpans } from './history-queries.ts'
-import { countOf, latencyMs, unsentSince, waitsSince } from './latency-statistics.ts'
+import { countOf, latencyMs, waitsSince } from './latency-statistics.ts'
 
 /** Returns a latency or an outage, in ms. Each request gets back the time that it lost, so one stall moves a tail and not a median. */
 export async function durationWithout(scope: CommandScope, fact: Fact, lost: LostTime, period: Span): Promise<number | null> {
   const { run, session } = scope
   if (fact.kind === 'latency') {
     const waits = waitsSince(run.history.events(), run.load.schedule, session.mark.ns, fact.isFromDue)
-    const shortened = waits.map((wait) => ({ ...wait, toNs: wait.toNs - lost.msIn(wait) * 1e6 }))
+    const shortened = waits.map((wait) => ({
+      ...wait,
+      toNs: wait.toNs - lost.msIn(wait) * 1e6,
+      isUnserved: wait.isUnserved === true && !lost.explainsTimeout(wait),
+    }))
     return latencyMs(shortened, fact.of)
   }
   const [outage] = await (await createFactReader(scope, fact))()

@@ -1,5 +1,5 @@
 /** The comparison operators of `expect`. */
-import { compareDecimals } from '../../util/decimal.ts'
+import { compareDecimals, normalizeDecimal } from '../../util/decimal.ts'
 import type { ComparisonOp } from './command-ast.ts'
 
 export interface ComparisonRules {
@@ -25,7 +25,7 @@ export function compareValues(
   }
   const left = String(actual)
   const right = mayNameNode ? expandNodeNumber(left, String(expected)) : String(expected)
-  const order = isLiteral && (op === '=' || op === '!=') ? null : compareDecimals(left, right)
+  const order = isLiteral && (op === '=' || op === '!=') ? null : (compareEndless(actual, expected) ?? compareDecimals(left, right))
   switch (op) {
     case '=':
       return order === null ? left === right : order === 0
@@ -40,6 +40,13 @@ export function compareValues(
     case '>=':
       return order !== null && order >= 0
   }
+}
+
+/** Orders a number and an infinite latency. Returns null in any other case. */
+function compareEndless(actual: string | number, expected: string | number): number | null {
+  const isDecimal = (value: string | number): boolean => normalizeDecimal(String(value)) !== null
+  if (actual === Number.POSITIVE_INFINITY && isDecimal(expected)) return 1
+  return expected === Number.POSITIVE_INFINITY && isDecimal(actual) ? -1 : null
 }
 
 /** Expands an expected `3` to `n3` if the actual value is a node id, since a node may be written as its bare number. */

@@ -5,15 +5,17 @@ import type { EventColumns } from '../../history/event-columns.ts'
 import type { RequestSummary } from '../../report/result.ts'
 import { groupBy } from '../../util/group-by.ts'
 import { percentile } from '../../util/percentile.ts'
+import { dueLatencySince } from '../exercised/load-shortfall.ts'
 import type { Run } from '../run/run.ts'
 import { measureServiceTime, type TimedRequest } from './service-time.ts'
 
-export function requestSummaryOf({ history, clock }: Run): RequestSummary {
+export function requestSummaryOf(run: Run): RequestSummary {
+  const { history, clock } = run
   const events = history.events()
   // A history that reached its size limit lacks the answers to its last requests.
   const untilNs = history.recorder.full ? events.timeAt(events.length - 1) : clock.nowNs()
   const faultsNs = history.recorder.faults().map(({ time }) => time)
-  return summariseRequests(events, untilNs, faultsNs)
+  return { ...summariseRequests(events, untilNs, faultsNs), ...dueLatencySince(run, 0) }
 }
 
 export function summariseRequests(history: EventColumns, untilNs: number, faultsNs: readonly number[]): RequestSummary {

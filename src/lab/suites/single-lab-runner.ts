@@ -8,7 +8,7 @@ import { verifiedClusters, verifyChallenge } from '../challenge/verify-challenge
 import { waitUntilReady } from '../cluster-readiness.ts'
 import type { CommandScope } from '../commands/command-context.ts'
 import { collectEvidence, type Evidence, lastStateOf } from '../diagnosis/evidence.ts'
-import { shortfallField } from '../exercised/omitted-latency.ts'
+import { shortfallField } from '../exercised/load-shortfall.ts'
 import { outOfScopeOf } from '../expect/checks/check-runner.ts'
 import { Lab } from '../lab.ts'
 import type { RecordedAnswer } from '../language/answers/answer-update.ts'

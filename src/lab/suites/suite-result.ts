@@ -16,6 +16,7 @@ import { actionWarnings } from '../exercised/chaos-coverage.ts'
 import { applicationWarnings, scriptWarnings } from '../exercised/script-warnings.ts'
 import { countCrashes, databaseOutages, tallyWrites } from '../expect/application-facts.ts'
 import { lossCausesOf } from '../expect/failover-losses.ts'
+import { countConflicts } from '../expect/history-queries.ts'
 import { demandsRecovery } from '../language/command-ast-queries.ts'
 import type { LabRun } from '../language/lab-file/lab-file-types.ts'
 import { formatConfiguration } from '../language/lab-file/matrix.ts'
@@ -155,7 +156,8 @@ export function reproductionCommand(
 export function operationCountsOf({ run }: { readonly run: Run }): SuiteResult['operations'] {
   const history = run.history.events()
   const count = (type: 'ok' | 'fail' | 'info'): number => history.count(type) - countSyntheticEvents(history, type)
-  return { ok: count('ok'), fail: count('fail'), info: count('info') }
+  const conflicts = countConflicts(history)
+  return { ok: count('ok'), fail: count('fail'), info: count('info'), ...(conflicts > 0 && { conflicts }) }
 }
 
 export function healthTimelineOf({ run }: { readonly run: Run }, fromNs: number): HealthSpan[] {

@@ -8,8 +8,21 @@ const WIDTH = 80
 /** An empty line separates the tables. Their notes follow the last one, each once. */
 export function textTables(tables: readonly Table[]): readonly string[] {
   const notes = [...new Set(tables.flatMap((table) => table.notes))]
-  const blocks = tables.map((table) => [...(table.title === null ? [] : [table.title]), ...tableLines(table)])
+  const blocks = tables.map((table) => [...(table.title === null ? [] : [table.title]), ...fittedLines(table)])
   return [...blocks, ...(notes.length === 0 ? [] : [notes])].flatMap((lines, at) => (at === 0 ? lines : ['', ...lines]))
+}
+
+function fittedLines(table: Table): readonly string[] {
+  const { head, rows, listColumn = 0, maySplit } = table
+  const whole = tableLines(table)
+  if (maySplit !== true || whole.every(({ length }) => length <= WIDTH)) return whole
+  const words = (row: readonly string[]): readonly string[] => row.slice(0, listColumn + 1)
+  const figures = (row: readonly string[]): readonly string[] => row.toSpliced(1, listColumn)
+  return [
+    ...tableLines({ ...table, head: words(head), rows: rows.map(words) }),
+    '',
+    ...tableLines({ ...table, head: figures(head), rows: rows.map(figures), listColumn: 0 }),
+  ]
 }
 
 /** A table with a list column is fitted to 80 columns: a long name and the further items of a list continue on the next lines. */

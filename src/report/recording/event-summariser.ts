@@ -43,6 +43,7 @@ export class EventSummariser {
   readonly #checks = new InterimChecks()
   readonly #views = new ViewSnapshots()
   #started: EventOf<'started'> | null = null
+  #shortfall: EventSummary['shortfall'] = null
   #faults = 0
   #lastNs = 0
 
@@ -106,6 +107,7 @@ export class EventSummariser {
       checksLeft: this.#checks.left,
       drawn: this.#lanes.drawn,
       views: this.#views.all,
+      ...(this.#shortfall && { shortfall: this.#shortfall }),
       lastNs: this.#lastNs,
     }
   }
@@ -132,6 +134,9 @@ export class EventSummariser {
       case 'cluster':
         this.#leaders.push({ fromNs: atNs, leader: event.leader, term: event.term })
         this.#predicted.push({ fromNs: atNs, state: event.predicted.state, why: event.predicted.why })
+        break
+      case 'shortfall':
+        this.#shortfall = event.shortfall
         break
       case 'tasks':
         this.#views.onJobProgress(event)

@@ -2,6 +2,7 @@
 
 import type { Verdict } from '../../checkers/checker.ts'
 import type { EventOf, MessageRecord, SampledStatusRow } from '../../events/event-types.ts'
+import type { LoadShortfall } from '../../events/load-shortfall-types.ts'
 import type { SceneFaultMark } from '../../events/scene/scene.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { HealthState } from '../../protocol/mode.ts'
@@ -194,6 +195,8 @@ export interface EventSummary {
   /** The view that the protocol draws itself, at some moments of the run. */
   readonly views?: readonly ViewSnapshot[]
   readonly lastNs: number
+  /** As of the latest `report` command. It stands in for the result, which a running session has yet to write. */
+  readonly shortfall?: LoadShortfall | null
 }
 
 export interface TimelineOverview extends Pick<EventSummary, 'observed' | 'predicted' | 'lanes'> {

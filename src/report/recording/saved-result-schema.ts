@@ -2,10 +2,10 @@
 
 import type { DependencyCycle, Verdict } from '../../checkers/checker.ts'
 import type { Evidence } from '../../checkers/evidence.ts'
+import type { LoadShortfall } from '../../events/load-shortfall-types.ts'
 import { asJsonObject, parseJsonObject } from '../../util/io/json-lines.ts'
 import { boolean, fields, isObject, list, nullable, number, oneOf, optional, recordOf, text } from '../../util/schema.ts'
 import type { ActionCount, ChaosCoverage, Exercised, StruckFault } from '../exercised.ts'
-import type { LoadShortfall } from '../load-shortfall.ts'
 import type {
   Allowance,
   CaseResult,
@@ -140,7 +140,7 @@ export const isSavedResult = fields<SavedResult>({
   checks: list(check),
   verdicts: list(namedVerdict),
   historyVerdicts: optional(list(namedVerdict)),
-  operations: fields<SavedResult['operations']>({ ok: number, fail: number, info: number }),
+  operations: fields<SavedResult['operations']>({ ok: number, fail: number, info: number, conflicts: optional(number) }),
   clientErrors: optional(list(fields<ClientError>({ text, count: number }))),
   requests: optional(
     fields<RequestSummary>({
@@ -150,10 +150,19 @@ export const isSavedResult = fields<SavedResult>({
       p99Ms: nullable(number),
       measuredMs: optional(number),
       unservedMs: optional(number),
+      dueP99Ms: optional(nullable(number)),
+      isDueP99LowerBound: optional(boolean),
     }),
   ),
   shortfall: optional(
-    fields<LoadShortfall>({ p99Ms: nullable(number), dueP99Ms: nullable(number), unsent: number, wantedRate: number, reachedRate: number }),
+    fields<LoadShortfall>({
+      p99Ms: nullable(number),
+      dueP99Ms: nullable(number),
+      isDueP99LowerBound: optional(boolean),
+      unsent: number,
+      wantedRate: number,
+      reachedRate: number,
+    }),
   ),
   outage: optional(
     fields<UserOutage>({

@@ -3,6 +3,9 @@
 /** A request that is sent within this time counts as punctual. The load's own timer causes less. */
 export const PUNCTUAL_NS = 10e6
 
+/** A load gives up the requests that are overdue by more than this. */
+export const MAX_OVERDUE_NS = 1e9
+
 /** Requests that were due at even intervals in a span of time, and were never sent. */
 export interface UnsentRequests {
   readonly fromNs: number
@@ -15,6 +18,8 @@ export interface Backlog {
   /** The requests that were not punctual. */
   readonly late: readonly { readonly dueNs: number; readonly startNs: number }[]
   readonly unsent: readonly UnsentRequests[]
+  /** The overdue requests that the load may still send. Each report replaces the value of the one before. */
+  readonly queued: UnsentRequests | null
 }
 
 /** Adds requests to a list, and joins them to the last entry if they continue it. */

@@ -5,7 +5,7 @@ import type { EndpointId, OperationResult } from '../../protocol/machine.ts'
 import type { RunClock } from '../../util/io/run-clock.ts'
 import { LatencyHistogram } from '../latency-histogram.ts'
 import { type GeneratedOperation, type LoadPlan, type LoadReport, type OperationSource, SPARE_INTERVAL_MS } from '../types.ts'
-import { addUnsent, type Backlog, PUNCTUAL_NS, type UnsentRequests } from './backlog.ts'
+import { addUnsent, type Backlog, MAX_OVERDUE_NS, PUNCTUAL_NS, type UnsentRequests } from './backlog.ts'
 import { OperationGenerator, type OperationGeneratorOptions } from './operation-generator.ts'
 
 /** Receives a load client's operations. Results come back through `LoadScheduler.finish`. */
@@ -164,7 +164,7 @@ export class LoadScheduler {
     // Events are appended as soon as they are timestamped, so no later report can hold an event older than this time.
     const upToNs = this.#options.clock.nowNs()
     const events = this.#events
-    const backlog = { late: this.#late, unsent: this.#unsent }
+    const backlog = { late: this.#late, unsent: this.#unsent, queued: this.#queued() }
     this.#events = []
     this.#late = []
     this.#unsent = []
@@ -178,7 +178,7 @@ export class LoadScheduler {
   #isDue(nowNs: number): boolean {
     if (this.#rate === 0) return true
     const due = this.#dueBy(nowNs)
-    this.#skipTo(due - Math.max(1, this.#rate))
+    this.#skipTo(due - Math.max(1, this.#rate * (MAX_OVERDUE_NS / NS_PER_SECOND)))
     return this.#issued + 1 <= due
   }
 
@@ -190,9 +190,21 @@ export class LoadScheduler {
 
   #skipTo(issued: number): void {
     if (issued <= this.#issued) return
-    const [fromNs, toNs] = [Math.max(this.#idleNs, this.#dueNsOf(this.#issued)), this.#dueNsOf(issued)]
-    if (toNs > fromNs) addUnsent(this.#unsent, { fromNs, toNs, count: ((toNs - fromNs) * this.#rate) / NS_PER_SECOND })
+    const skipped = this.#requestsUpTo(issued)
+    if (skipped !== null) addUnsent(this.#unsent, skipped)
     this.#issued = issued
+  }
+
+  #queued(): UnsentRequests | null {
+    if (!this.#running || this.#rate === 0) return null
+    const overdue = this.#dueBy(this.#checkedNs - PUNCTUAL_NS) - this.#issued
+    return this.#requestsUpTo(this.#issued + Math.floor(overdue))
+  }
+
+  /** Returns the requests that would have to be sent for `#issued` to reach this number. */
+  #requestsUpTo(issued: number): UnsentRequests | null {
+    const [fromNs, toNs] = [Math.max(this.#idleNs, this.#dueNsOf(this.#issued)), this.#dueNsOf(issued)]
+    return toNs > fromNs ? { fromNs, toNs, count: ((toNs - fromNs) * this.#rate) / NS_PER_SECOND } : null
   }
 
   #dueNsOf(issued: number): number {

@@ -6,11 +6,10 @@ import { isClient, isUserClient } from '../../../protocol/endpoint-ids.ts'
 import type { AutoFaultOptions } from '../../../protocol/mode-chaos.ts'
 import { seededRandom } from '../../../protocol/random.ts'
 import { dilationField } from '../../../report/dilation.ts'
-import { describeShortfall } from '../../../report/load-shortfall.ts'
 import { plural } from '../../../util/plural.ts'
 import { formatOpsRate } from '../../../util/units.ts'
-import { type Drain, type LoadReport, SPARE_INTERVAL_MS } from '../../../workload/types.ts'
-import { shortfallSince } from '../../exercised/omitted-latency.ts'
+import { type Drain, SPARE_INTERVAL_MS } from '../../../workload/types.ts'
+import { shortfallSince } from '../../exercised/load-shortfall.ts'
 import type { ParsedCommand } from '../../language/command-ast.ts'
 import { allowedChaosFaults } from '../../language/commands/refused-faults.ts'
 import type { Run } from '../../run/run.ts'
@@ -23,6 +22,7 @@ import { systemLimitsOf } from './auto/system-limits.ts'
 import { type ChaosOptions, isFaultPossible } from './chaos-planner.ts'
 import { type ChaosLineExecutor, type ChaosLoop, ChaosRunner } from './chaos-runner.ts'
 import { injectListedFaults } from './listed-faults.ts'
+import { loadSummary, loadTable } from './load-summary.ts'
 
 /** How long `load stop` waits for a write over HTTP whose own timeout is longer still. */
 const MAX_HTTP_DRAIN_MS = 30_000
@@ -148,29 +148,18 @@ export async function executeLoad(scope: CommandScope, command: Extract<ParsedCo
   const { starts } = run.load
   scope.timeLimit?.begun.push({ isRunning: () => run.load.running && run.load.starts === starts, stop: stopCommand('load') })
   const keys = isDriverLoad || run.mode.load?.hasOwnWorkload === true ? '' : ` on ${change.keys} keys`
-  return ok(`${change.clients} clients${keys}; ${endingHint(scope, 'load stop')}`)
+  const limit = rate === 0 ? ', with no limit on the rate' : ''
+  return ok(`${change.clients} clients${keys}${limit}; ${endingHint(scope, 'load stop')}`)
 }
 
 async function stopLoad(scope: CommandScope): Promise<CommandOutcome> {
   const { run } = scope
   const isRealTime = run.load.rate === 0
-  const summary = loadSummary(await run.load.stop(drainOf(scope)))
+  const totals = await run.load.stop(drainOf(scope))
   const shortfall = shortfallSince(run, run.load.schedule.lastStartNs)
-  const outcome = ok(shortfall === null ? summary : `${summary}; ${describeShortfall(shortfall)}`)
+  const outcome = { ...ok(loadSummary(totals, shortfall)), table: loadTable(totals, shortfall) }
   const { dilation } = dilationField(run.dilation?.totalsSinceLoadStart)
   return dilation === undefined || isRealTime ? outcome : { ...outcome, note: `in lab time, which ran at ${dilation.pace} of real time` }
-}
-
-function loadSummary({ ok: done, fail: failed, conflicts, info, latency }: LoadReport): string {
-  // Scripts read the first three counts, so the conflicts come last.
-  const counts = [
-    `${done} ok`,
-    `${failed - conflicts} fail`,
-    `${info} unknown`,
-    ...(conflicts === 0 ? [] : [plural(conflicts, 'conflict')]),
-  ]
-  const latencies = latency.count === 0 ? 'no request succeeded' : `p50 ${latency.p50Ms.toFixed(1)} ms, p99 ${latency.p99Ms.toFixed(1)} ms`
-  return `${counts.join(', ')}; ${latencies}`
 }
 
 /** A write over HTTP that is given up counts as hung, so it first gets its whole timeout. */

@@ -74,7 +74,7 @@ const COMMON_SUBJECTS: readonly (readonly [string, string])[] = [
   ],
   [
     'due-latency(p99)',
-    'like latency, but from when the rate of the load made each request due, and with the failed ones, so that an outage shows',
+    'like latency, but from when the rate of the load made each request due, so that an outage shows; a request that was never served is slower than any limit',
   ],
   ['ratio($a,$b)', '$a divided by $b; first save both numbers with the command "let"'],
   ['ribbon', 'the health states since the last "mark" command, in order, as in ribbon = healthy degraded'],

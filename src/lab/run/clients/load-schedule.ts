@@ -9,6 +9,8 @@ const MAX_ENTRIES = 1_000_000
 interface Unsent extends UnsentRequests {
   /** The load's next success after it gave them up, or else its last report. They would have been answered no earlier. */
   endNs: number
+  /** The time in which the load had the rate that made them due. */
+  readonly period: Readonly<RatePeriod>
 }
 
 /** A time in which a load had one rate. 0 means no limit. */
@@ -24,6 +26,7 @@ export class LoadSchedule {
   readonly #periods: RatePeriod[] = []
   /** The entries of `#unsent` that no success has followed yet. */
   #waiting: Unsent[] = []
+  #queued: Omit<Unsent, 'period'>[] = []
   /** The time of each load, up to its latest report. */
   readonly #loads: { readonly fromNs: number; toNs: number }[] = []
   #isNewLoad = true
@@ -38,9 +41,14 @@ export class LoadSchedule {
     return this.#unsent
   }
 
+  /** The overdue requests that the running load may still send, as of its latest report. */
+  get queued(): readonly Readonly<Omit<Unsent, 'period'>>[] {
+    return this.#queued
+  }
+
   /** Whether some request of a load with a rate was late, unsent or unserved. */
   get hasFallenBehind(): boolean {
-    return this.#hasUnserved || this.#dueByStart.size + this.#unsent.length > 0
+    return this.#hasUnserved || this.#dueByStart.size + this.#unsent.length + this.#queued.length > 0
   }
 
   /** Returns the end of the load that ran at this time, or its latest report. */
@@ -72,9 +80,11 @@ export class LoadSchedule {
     for (const unsent of this.#waiting) unsent.endNs = success?.time ?? upToNs
     if (success !== undefined) this.#waiting = []
 
-    const period = this.#periods.at(-1)
-    if (!this.#isNewLoad && period?.rate === rate) period.toNs = upToNs
-    else this.#periods.push({ rate, fromNs: rateSinceNs, toNs: upToNs })
+    const earlier = this.#isNewLoad ? undefined : this.#periods.at(-1)
+    const period = earlier?.rate === rate ? earlier : { rate, fromNs: rateSinceNs, toNs: upToNs }
+    period.toNs = upToNs
+    if (period !== earlier) this.#periods.push(period)
+    this.#queued = backlog.queued === null ? [] : [{ ...backlog.queued, endNs: upToNs }]
     const load = this.#loads.at(-1)
     if (load !== undefined && !this.#isNewLoad) load.toNs = upToNs
     else this.#loads.push({ fromNs: Math.min(rateSinceNs, events[0]?.time ?? rateSinceNs), toNs: upToNs })
@@ -83,7 +93,11 @@ export class LoadSchedule {
 
     if (this.#dueByStart.size + this.#unsent.length >= MAX_ENTRIES) return
     for (const { startNs, dueNs } of backlog.late) this.#dueByStart.set(startNs, dueNs)
-    const unsent = backlog.unsent.map((requests) => ({ ...requests, endNs: upToNs }))
+    const unsent = backlog.unsent.map((requests) => ({
+      ...requests,
+      endNs: upToNs,
+      period: requests.fromNs < period.fromNs ? (earlier ?? period) : period,
+    }))
     this.#unsent.push(...unsent)
     this.#waiting.push(...unsent)
   }

@@ -21,7 +21,8 @@ export function throughputLatencySection({ pace, story, endNs, clients, result }
     simulationOf({ result, story }) === undefined
       ? EMPTY_HTML
       : html`<p class="note">${VIRTUAL_TIME_NOTE} These plots show only the effects of the load, the faults and the protocol.</p>`
-  const behind = result?.shortfall && html`<p class="note">${describeBothLatencies(result.shortfall)}</p>`
+  const shortfall = result ? result.shortfall : story.shortfall
+  const behind = shortfall && html`<p class="note">${describeBothLatencies(shortfall)}</p>`
   return html`<section id="load" aria-labelledby="load-title"><h2 id="load-title">Throughput and latency</h2>${note}${behind ?? EMPTY_HTML}
 <figure><figcaption>Operations that ended, per second: <span class="key key-ok">ok</span> <span class="key key-fail">fail, on top of it</span> <span class="key key-info">unknown, on top of both</span></figcaption>
 ${throughput(pace, endNs, marks)}</figure>

@@ -13,6 +13,7 @@ const frozen = labOf(...FROZEN, 'expect latency(p90) < 100ms', 'expect due-laten
 test('two frozen seconds show from when the requests were due, and half of those requests are never sent', async () => {
   const suite = await frozen()
   expect([suite.status, codesOf(suite)]).toEqual(['passed', ['omitted-latency']])
+  expect(suite.shortfall.isDueP99LowerBound).toBe(true)
   expect(suite.shortfall.wantedRate).toBe(100)
   expect(suite.shortfall.unsent).toBeLessThan(150)
   expect(suite.shortfall.reachedRate).toBeCloseTo(100 - suite.shortfall.unsent / 4.5, -1)
@@ -32,7 +33,7 @@ const impatient = labOf(
   'expect due-latency(p90) > 300ms',
   'expect unsent-ops = 0',
 )
-test('requests that time out count until their client is served', async () => {
+test('requests that time out count too', async () => {
   expect((await impatient()).status).toBe('passed')
 })
 
@@ -41,8 +42,8 @@ test('there is no such figure at rate=max', async () => {
   expect((await unlimited()).status).toBe('unknown')
 })
 
-const claimed = labOf(...FROZEN, 'expect due-latency(p90) < 100ms')
-test('a limit on that figure fails', async () => {
+const claimed = labOf(...FROZEN, 'expect due-latency(p90) < 1000s')
+test('requests that were never sent break any limit on that figure', async () => {
   expect((await claimed()).status).toBe('failed')
 })
 
@@ -70,4 +71,9 @@ const calm = labOf(...LOAD, 'wait 2s', 'load stop', 'expect due-latency(p99) < 2
 test('a load that keeps its rate has no shortfall', async () => {
   const suite = await calm()
   expect([suite.status, codesOf(suite), suite.shortfall]).toEqual(['passed', [], undefined])
+})
+
+const stored = labOf(...FROZEN, 'let tail = latency(p90)', 'let usual = latency(p50)', 'expect ratio($tail, $usual) < 10')
+test('a ratio of latencies gets the warning too', async () => {
+  expect(codesOf(await stored())).toEqual(['omitted-latency'])
 })

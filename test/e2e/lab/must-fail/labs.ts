@@ -53,7 +53,7 @@ export const SUBJECTS: Readonly<Record<string, FailingLab>> = {
   sent: { steps: [...EVENTS, `!expect sent(c0) = $a ${SOON}`], reason: /sent\(c0\) = c0:\d/ },
   lamport: { steps: [...EVENTS, 'let t = lamport($a)', `!expect lamport($b) <= $t ${SOON}`], reason: /lamport\(\$b\) = \d/ },
   offset: { front: THREE, steps: ['clock n2 +55s', `!expect offset(n1, n2) < 1s ${SOON}`], reason: /\) = 5\d{4}/ },
-  'due-latency': { steps: [...FROZEN_LOAD, `!expect due-latency(mean) < 50ms ${SOON}`], reason: /due-latency\(mean\) = \d{3}/ },
+  'due-latency': { steps: [...FROZEN_LOAD, `!expect due-latency(mean) < 50ms ${SOON}`], reason: /due-latency\(mean\) = Infinity/ },
   'unsent-ops': { steps: [...FROZEN_LOAD, `!expect unsent-ops = 0 ${SOON}`], reason: /unsent-ops = \d\d/ },
   latency: { steps: ['link c0 | n1 delay=100ms', PUT, `!expect latency(mean) < 100ms ${SOON}`], reason: /\) = \d{3}/ },
   ratio: { steps: [PUT, 'let a = acked', PUT, 'let b = acked', `!expect ratio($b, $a) < 2 ${SOON}`], reason: /\) = 2/ },
