@@ -161,6 +161,7 @@ function outputs({ lab, suite, junit, tableRow, events, history, checkExitCode }
   const ofClients = history.filter(({ client }) => client !== undefined && !FINAL_READER.test(client))
   const count = (type: string): number => ofClients.filter((event) => event.type === type).length
   const served = count('ok') + ofClients.filter(({ type, error }) => type === 'fail' && DATA_ERRORS.includes(error ?? '')).length
+  const conflicts = ofClients.filter(({ type, error }) => type === 'fail' && (error === 'differs' || error === 'conflict')).length
   const rows = events.findLast((event) => event.type === 'verdicts')?.rows ?? []
   const header = summariseVerdicts({ verdicts: rows.filter(({ check }) => check === 'linearizable'), invariants: [] }).state
   const testCases = junit?.children.filter(({ name }) => name === 'testcase') ?? []
@@ -169,7 +170,10 @@ function outputs({ lab, suite, junit, tableRow, events, history, checkExitCode }
   return differences({
     'the header': [{ broken: 'invalid', whole: 'valid' }[header as string] ?? 'unknown', verdict],
     'the verdict in JSON': [suite.historyVerdicts?.find(({ name }) => name === 'linearizable')?.verdict, verdict],
-    'the operations in JSON': [suite.operations, { ok: count('ok'), fail: count('fail'), info: count('info') }],
+    'the operations in JSON': [
+      suite.operations,
+      { ok: count('ok'), fail: count('fail'), info: count('info'), ...(conflicts > 0 && { conflicts }) },
+    ],
     'the requests in JSON': [`${suite.requests?.served}/${suite.requests?.total}`, `${served}/${count('invoke')}`],
     'the result in the table': [tableRow[1], suite.status],
     'the verdict in the table': [tableRow[2]?.split(', ').includes('linearizable'), verdict === 'valid'],

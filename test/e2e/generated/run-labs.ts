@@ -51,7 +51,7 @@ async function runBatch(labs: readonly GeneratedLab[], timing: number): Promise<
       lab,
       suite,
       junit: junit.children.find(({ attributes }) => attributes.file === file),
-      tableRow: tableRowAt(lines, lines.lastIndexOf(`${file} (simulated)`) + 2),
+      tableRow: wholeRowAt(lines, lines.lastIndexOf(`${file} (simulated)`) + 2),
       events: readJsonLines(join(suite.folder, 'events.jsonl')),
       history: readJsonLines(historyFile),
       checkExitCode:
@@ -63,6 +63,14 @@ async function runBatch(labs: readonly GeneratedLab[], timing: number): Promise<
   const saved = readdirSync(join(dir, 'saved')).length > 0 ? (await runFolder(dir, 'saved', timing)).suites : []
   if (process.env.SPLITBRAIN_KEEP_SCRATCH !== '1') rmSync(dir, { recursive: true })
   return runs.map((run) => ({ ...run, savedSuite: saved.find(({ file }) => file === `saved/${run.lab.name}.md`) }))
+}
+
+/** If the table has no column `served`, it was too wide, and its figures follow as a second table. */
+function wholeRowAt(lines: readonly string[], at: number): string[] {
+  const row = tableRowAt(lines, at)
+  if (lines[at - 1]?.endsWith('served') !== false) return row
+  const [, ...figures] = lines[lines.indexOf('', at) + 2]?.split(/ {2,}/) ?? []
+  return [...row, ...figures]
 }
 
 /** A long list of verdicts, the third cell, continues on indented lines. */

@@ -182,7 +182,7 @@ export const STALE_PASSES: Readonly<Record<string, FailingLab>> = {
   'a counter': { steps: [...BUSY, 'kill n1', '!expect acked >= 100'], reason: STALE },
   'a counter after a setting': { front: ['mode: jobs'], steps: ['job a', 'set work=5s', '!expect acked > 0'], reason: STALE },
   elections: { steps: [PUT, 'restart n1', PUT, 'kill n1', '!expect elections > 0'], reason: STALE },
-  'a latency': { steps: [...BUSY, 'kill n1', 'wait 6s', '!expect latency(p50) < 20s'], reason: STALE },
+  'a latency': { steps: [...BUSY, 'load stop', 'kill n1', 'wait 6s', '!expect latency(p50) < 20s'], reason: STALE },
   'a limit': { steps: [PUT, 'kill n1', '!expect unserved-ops = 0'], reason: CONSTANT },
   'a rule on a limit': { steps: ['!always unserved-ops = 0', PUT, 'kill n1'], reason: CONSTANT },
   'a verdict': { steps: [PUT, 'get a timeout=20s', '=1', 'kill n1', '!expect available'], reason: CONSTANT },
