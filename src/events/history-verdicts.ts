@@ -1,4 +1,5 @@
 /** The verdicts on a run's history that screens show, and their summary for a header. */
+import type { HistoryEvent } from '../history/event-types.ts'
 import type { InvariantRow } from '../protocol/display-types.ts'
 
 /** The one checker that can run on an unfinished history, without first reading every key. */
@@ -19,6 +20,10 @@ export interface VerdictRow {
   readonly notPromised?: string
   /** The lines that prove a violation, such as a table of operations. */
   readonly proof?: readonly string[]
+  /** The events behind `proof`, if the live check found the violation. Absent if they are many, and in recordings before 0.8.0. */
+  readonly witness?: readonly HistoryEvent[]
+  /** The setting or bug that explains such a violation. */
+  readonly responsible?: { readonly name: string; readonly effect: string }
 }
 
 export interface VerdictScene {

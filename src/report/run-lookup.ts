@@ -1,9 +1,18 @@
-/** Finds the run folder that a command-line argument names: a path, a run's name, a unique prefix of a name, or `latest`. */
-import { existsSync, readdirSync, realpathSync } from 'node:fs'
+/**
+ * Finds the run folder that a command-line argument names: a path, a run's name, a unique prefix of a name, or `latest`. Also tells whether
+ * a run still uses its folder.
+ */
+import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { isFolder } from '../util/io/make-folder.ts'
+import { ownerStateOf } from '../util/io/process-identity.ts'
 
 const MAX_LISTED_RUNS = 5
+/**
+ * A run from another host or container counts as ended if its event file has not changed for this long. A running lab writes to that file
+ * at least twice a second.
+ */
+const ABANDONED_AFTER_MS = 3_600_000
 
 export class RunNotFound extends Error {
   static override readonly name = 'RunNotFound'
@@ -52,4 +61,19 @@ function formatRunNames(names: readonly string[]): string {
 export function requireRunFolder(folder: string): string {
   if (!existsSync(join(folder, 'events.jsonl'))) throw new RunNotFound(`${folder} is not a run folder: it has no events.jsonl`)
   return folder
+}
+
+export function isRunOpen(path: string): boolean {
+  try {
+    const marked = ownerStateOf(readFileSync(join(path, 'pid'), 'utf8'))
+    return marked === 'elsewhere' ? ageMs(join(path, 'events.jsonl')) < ABANDONED_AFTER_MS : marked === 'running'
+  } catch {
+    return false
+  }
+}
+
+/** Avoids `Date.now`, which shows the simulated time in a thread that has loaded one of Node's modules for a simulated protocol. */
+export function ageMs(path: string): number {
+  const now = new Date()
+  return now.getTime() - statSync(path).mtimeMs
 }

@@ -1,4 +1,4 @@
-/** `splitbrain report [RUN]`: regenerates a run's HTML page. The same run folder always yields the same bytes. */
+/** `splitbrain report [RUN]`: regenerates a run's HTML page. The folder of an ended run always yields the same bytes. */
 import { statSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { UsageError } from '../../lab/usage-error.ts'

@@ -265,6 +265,7 @@ async function check(scope: CommandScope, name: string | null): Promise<CommandO
 async function writeReport({ run }: CommandScope): Promise<CommandOutcome> {
   run.history.settle()
   if (run.load.starts > 0) run.events.emit('shortfall', undefined, { shortfall: shortfallSince(run, 0) })
+  await run.sceneTracker.checkHistoryNow()
   await run.events.settle()
   const file = join(run.folder.path, 'report.html')
   const bytes = await labComputer().writePage(run.folder.path, file)

@@ -48,6 +48,7 @@ export class IncrementalChecker {
   /** When the running or the last check began. */
   #startedMs: number
   #running = false
+  #lastCheck: Promise<void> = Promise.resolve()
   readonly #nowMs: () => number
   #nextMs: number
 
@@ -80,8 +81,18 @@ export class IncrementalChecker {
     this.#isTooLong = written.events > MAX_EVENTS
     if (!this.#isTooLong) this.#longestPrefix = written
     if (this.#running || this.#row.holds === false || this.#nowMs() < this.#nextMs) return
-    if (this.#longestPrefix !== null && this.#longestPrefix.bytes !== this.#checkedBytes) await this.#checkPrefix(this.#longestPrefix)
-    else if (this.#isTooLong) this.#setRow(null, this.#tooLongText())
+    if (this.#longestPrefix !== null && this.#longestPrefix.bytes !== this.#checkedBytes) {
+      this.#lastCheck = this.#checkPrefix(this.#longestPrefix)
+      await this.#lastCheck
+    } else if (this.#isTooLong) this.#setRow(null, this.#tooLongText())
+  }
+
+  /** Like `poll`, but waits for a running check, and not for the next one to be due. */
+  async checkNow(written: HistoryPrefix): Promise<void> {
+    await this.#lastCheck
+    if (written.bytes <= this.#checkedBytes) return
+    this.#nextMs = Math.min(this.#nextMs, this.#nowMs())
+    await this.poll(written)
   }
 
   async #checkPrefix({ path, bytes, upToNs }: HistoryPrefix): Promise<void> {

@@ -170,6 +170,12 @@ export class RunSampler {
     if (!this.#isClosed) this.sampleNow()
   }
 
+  /** Brings the verdict of the live check up to date. */
+  async checkHistoryNow(): Promise<void> {
+    await this.#verdicts.checkNow()
+    if (!this.#isClosed) this.sampleNow()
+  }
+
   /** Samples the nodes' present copies of the watched key if a link is cut. The report shows them for the partition that may now end. */
   async sampleCopiesInPartition(): Promise<void> {
     const { plan } = this.#run

@@ -15,10 +15,12 @@ import { checkInThread } from '../expect/checks/checker-thread.ts'
 import type { TimedVerdict } from '../expect/checks/unchecked-operations.ts'
 import type { RunPort } from '../run/run-interface.ts'
 import { ChangeDetector } from './change-detector.ts'
-import { type CheckFunction, IncrementalChecker } from './incremental-checker.ts'
+import { type CheckFunction, type HistoryPrefix, IncrementalChecker } from './incremental-checker.ts'
 import { LatestOperations } from './latest-operations.ts'
 
 const MAX_PROOF_LINES = 60
+/** Every later sample repeats the witness, so a longer one is left out. */
+const MAX_WITNESS_EVENTS = 200
 
 type SampledRun = Pick<RunPort, 'mode' | 'options' | 'checked' | 'timeline' | 'history'>
 
@@ -51,9 +53,12 @@ export class VerdictSampler {
 
   /** Starts the live check if it is due, and resolves when it has ended. */
   async poll(): Promise<void> {
-    const { history } = this.#run
-    const { path, bytes, bytesUpToNs: upToNs } = history
-    await this.#live?.poll({ path, bytes, upToNs, events: history.writtenEvents().length })
+    await this.#live?.poll(this.#writtenPrefix())
+  }
+
+  /** Runs the live check on what has been written so far, even if it is not due. */
+  async checkNow(): Promise<void> {
+    await this.#live?.checkNow(this.#writtenPrefix())
   }
 
   /** Returns null if nothing has changed. */
@@ -63,6 +68,12 @@ export class VerdictSampler {
     const rows = [...names].map((check) => this.#rowOf(check, required.includes(check)))
     this.#claimsWholeHistory = rows.some(({ verdict, coverage }) => verdict === 'valid' && coverage === 'whole')
     return this.#changes.ifChanged({ type: 'verdicts', rows } as const)
+  }
+
+  #writtenPrefix(): HistoryPrefix {
+    const { history } = this.#run
+    const { path, bytes, bytesUpToNs: upToNs } = history
+    return { path, bytes, upToNs, events: history.writtenEvents().length }
   }
 
   /** Returns the checks that judge the operations so far. The live check stands for all checks of keys. */
@@ -90,6 +101,7 @@ export class VerdictSampler {
       isRequired,
       ...(notPromised !== null && { notPromised }),
       ...(latest?.verdict.verdict === 'invalid' && { proof: this.#proofOf(latest.verdict) }),
+      ...(latest?.verdict.verdict === 'invalid' && latest === live?.latest && evidenceOf(latest.verdict)),
     }
   }
 
@@ -122,6 +134,11 @@ export class VerdictSampler {
     const { withResponsible } = await import('../expect/checks/responsible-setting.ts')
     return withResponsible(verdict, LIVE_CHECK, { options, timeline, atNs: history.bytesUpToNs, faults: history.recorder.faults() })
   }
+}
+
+/** Returns what a report draws of a violation. A check that a command has run records it in its own event. */
+function evidenceOf({ witness, responsible }: Verdict): Pick<VerdictRow, 'witness' | 'responsible'> {
+  return { ...(witness.length <= MAX_WITNESS_EVENTS && { witness }), ...(responsible !== undefined && { responsible }) }
 }
 
 /** A Maelstrom workload and an HTTP application have operations of the same names, but their own checkers. */

@@ -24,7 +24,7 @@ import { tableSection } from './sections/table.ts'
 import { throughputLatencySection } from './sections/throughput-latency.ts'
 import { timelineSection } from './sections/timeline.ts'
 import { isSimulated, outcomeBadge, runOutcomeLabel, verdictsSection } from './sections/verdicts.ts'
-import { collectHighlights, violationsSection } from './sections/violations.ts'
+import { collectHighlights, violationsSection, violationsTitle } from './sections/violations.ts'
 import { noteParagraphs, warningsSection } from './sections/warnings.ts'
 import { securityPolicy } from './security-policy.ts'
 import { statusBadge } from './status-badge.ts'
@@ -41,7 +41,7 @@ export function renderRunPage(recording: ReportData, tooLarge: number | null = n
   const highlights = collectHighlights(recording)
   const sections: readonly Section[] = [
     { id: 'verdicts', name: 'Verdicts', content: verdictsSection(recording) },
-    { id: 'violations', name: 'Why this result is wrong', content: violationsSection(recording, highlights) },
+    { id: 'violations', name: violationsTitle(recording), content: violationsSection(recording, highlights) },
     { id: 'client-errors', name: 'Client errors', content: clientErrorsSection(recording) },
     { id: 'watch', name: 'Watch the run', content: pictureSection(recording) },
     { id: 'timeline', name: 'The run over time', content: timelineSection(recording, highlights) },
@@ -57,7 +57,7 @@ export function renderRunPage(recording: ReportData, tooLarge: number | null = n
   const [, title = titleOf(recording), scenario] = (isSimulated(recording) && /^(seed \d+ of .+?): (.+)$/.exec(titleOf(recording))) || []
   return html`<!doctype html>
 <html lang="en"><head><meta charset="utf-8"/><meta name="viewport" content="width=device-width, initial-scale=1"/><meta name="color-scheme" content="light dark"/>
-<title>${`${title}: ${runOutcomeLabel(recording) ?? 'no result'}`}</title>
+<title>${`${title}: ${runOutcomeLabel(recording) ?? (recording.isRunning ? 'still running' : 'no result')}`}</title>
 ${securityPolicy(pageScriptHashes())}
 <style>${PAGE_STYLES}</style></head>
 <body><a class="skip" href="#verdicts">To the verdicts</a>
@@ -157,7 +157,7 @@ function machineReadableSummary(recording: ReportData): unknown {
     seed: result?.seed ?? story.started.seed,
     reproduce: reproductionCommand(recording),
     simulated: simulationOf(recording),
-    checks: judgements.map(({ name: check, verdict, why }) => ({ check, verdict, why })),
+    checks: judgements.map(({ name: check, verdict, why, notPromised, upToNs }) => ({ check, verdict, why, notPromised, upToNs })),
     ...(result?.warnings !== undefined && { warnings: result.warnings }),
     ...(result?.exercised !== undefined && { exercised: result.exercised }),
   }

@@ -1,5 +1,6 @@
-/** Merges the verdicts from during the run with the final ones in `result.json`. */
+/** Merges the verdicts from during the run, including those of the live check, with the final ones in `result.json`. */
 import { failedCheck } from '../formats/reporter-phrases.ts'
+import { withLiveVerdicts } from './live-verdicts.ts'
 import type { EventSummary, ReportedCheck, SavedResult } from './model.ts'
 import { toShownOperations } from './operation-pairing.ts'
 
@@ -15,7 +16,11 @@ export function isViolation({ verdict, witness }: ReportedCheck): boolean {
  * Returns each checker's last verdict. If that verdict is `unknown`, an earlier violation is kept. If it is `valid`, the earlier violation
  * is dropped, since the replicas may have converged in between, unless it failed a step. `maxOperations` limits the total number of operations shown as evidence.
  */
-export function collectVerdicts({ checks }: EventSummary, result: SavedResult | null, maxOperations: number): readonly ReportedCheck[] {
+export function collectVerdicts(
+  { checks, live }: EventSummary,
+  result: SavedResult | null,
+  maxOperations: number,
+): readonly ReportedCheck[] {
   const failed = (result?.cases ?? []).flatMap((one) => failedCheck(one) ?? [])
   const interim = checks.map(({ witness, ...check }): ReportedCheck => {
     const lines = toShownOperations(witness)
@@ -39,11 +44,13 @@ export function collectVerdicts({ checks }: EventSummary, result: SavedResult | 
   for (const one of interim) record(one)
   for (const { witness, ...check } of result?.checks ?? [])
     record({ ...check, final: true, atNs: last.get(check.name)?.atNs ?? null, witness: toShownOperations(witness), witnessLeft: 0 })
-  const all = [...last.values()].flatMap((one) => {
+  const recorded = [...last.values()].flatMap((one) => {
     const violation = violations.get(one.name)
     return violation === undefined || violation === one ? [one] : [violation, one]
   })
-  return all.map((one) => truncateWitness(one, Math.max(MIN_WITNESS_OPERATIONS, Math.floor(maxOperations / Math.max(1, violations.size)))))
+  const all = withLiveVerdicts(recorded, live, result)
+  const share = Math.floor(maxOperations / Math.max(1, all.filter(isViolation).length))
+  return all.map((one) => truncateWitness(one, Math.max(MIN_WITNESS_OPERATIONS, share)))
 }
 
 function truncateWitness(check: ReportedCheck, maxOperations: number): ReportedCheck {

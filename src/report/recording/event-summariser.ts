@@ -44,6 +44,7 @@ export class EventSummariser {
   readonly #views = new ViewSnapshots()
   #started: EventOf<'started'> | null = null
   #shortfall: EventSummary['shortfall'] = null
+  #live: EventSummary['live'] = { verdicts: [], invariants: [] }
   #faults = 0
   #lastNs = 0
 
@@ -105,6 +106,7 @@ export class EventSummariser {
       blocksLeft: this.#blocks.left,
       checks: this.#checks.all,
       checksLeft: this.#checks.left,
+      live: this.#live,
       drawn: this.#lanes.drawn,
       views: this.#views.all,
       ...(this.#shortfall && { shortfall: this.#shortfall }),
@@ -137,6 +139,12 @@ export class EventSummariser {
         break
       case 'shortfall':
         this.#shortfall = event.shortfall
+        break
+      case 'verdicts':
+        this.#live = { ...this.#live, verdicts: event.rows }
+        break
+      case 'invariants':
+        this.#live = { ...this.#live, invariants: event.rows }
         break
       case 'tasks':
         this.#views.onJobProgress(event)

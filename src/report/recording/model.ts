@@ -2,8 +2,10 @@
 
 import type { Verdict } from '../../checkers/checker.ts'
 import type { EventOf, MessageRecord, SampledStatusRow } from '../../events/event-types.ts'
+import type { VerdictRow } from '../../events/history-verdicts.ts'
 import type { LoadShortfall } from '../../events/load-shortfall-types.ts'
 import type { SceneFaultMark } from '../../events/scene/scene.ts'
+import type { InvariantRow } from '../../protocol/display-types.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { HealthState } from '../../protocol/mode.ts'
 import type { UserPeriod } from '../outage.ts'
@@ -110,6 +112,14 @@ export interface ReportedCheck extends Omit<CheckResult, 'witness'> {
   readonly final: boolean
   /** Set if a step of the lab asked for this check, and failed by its verdict. */
   readonly failedStep?: true
+  /** Set if the lab judged this by itself while it ran. `operations` and `open` are then not known. */
+  readonly isLive?: true
+  /** Why the cluster never promised to pass this check. */
+  readonly notPromised?: string
+  /** Set on a pass that covers only the operations that ended before this time. */
+  readonly upToNs?: number
+  /** The proof as the screen showed it, for a violation whose witness was not recorded. */
+  readonly proofLines?: readonly string[]
   readonly atNs: number | null
   readonly witness: readonly ShownOperation[]
   /** Number of operations that prove the violation but are omitted from the page. */
@@ -190,6 +200,8 @@ export interface EventSummary {
   readonly blocksLeft: number
   readonly checks: readonly (Verdict & { readonly atNs: number; readonly name: string })[]
   readonly checksLeft: number
+  /** The last samples of the verdicts and invariants that the screen showed. */
+  readonly live: { readonly verdicts: readonly VerdictRow[]; readonly invariants: readonly InvariantRow[] }
   /** Whether the run's events include node status reports. Without them the nodes' roles are unknown. */
   readonly drawn: boolean
   /** The view that the protocol draws itself, at some moments of the run. */
@@ -208,6 +220,8 @@ export interface ReportData {
   readonly name: string
   readonly endNs: number
   readonly result: SavedResult | null
+  /** Whether the run has no result because it is still going on. */
+  readonly isRunning: boolean
   readonly lab: LabText | null
   readonly story: EventSummary
   readonly applicationLogs?: readonly ApplicationLog[]

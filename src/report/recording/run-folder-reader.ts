@@ -9,6 +9,7 @@ import { isEarlierWrite } from '../../history/earlier-run-writes.ts'
 import { WRITE } from '../../models/id-workload.ts'
 import { lastTimeNs, readJsonLineBatches, readJsonLines, type SkippedLines } from '../../util/io/json-lines.ts'
 import { OutageTracker } from '../outage.ts'
+import { isRunOpen } from '../run-lookup.ts'
 import { appCopiesOf, readApplicationLogs } from './application-logs.ts'
 import { collectVerdicts, isViolation } from './check-verdicts.ts'
 import { ClientTracks, ThroughputBuckets } from './client-activity.ts'
@@ -73,6 +74,8 @@ export async function readRecording(
     partitions.onEvent(event)
   }
   const story = summariser.summary()
+  // A run writes its result before it gives up its folder, so one that ends right now is not taken for killed.
+  const isOpen = isRunOpen(folder)
   const result = parseSavedResult(await readOrNull(join(folder, 'result.json')))
   const judgements = collectVerdicts(story, result, budget.witness)
   const notable = notableMoments(story, judgements.filter(isViolation))
@@ -87,6 +90,7 @@ export async function readRecording(
     name: basename(folder),
     endNs,
     result,
+    isRunning: result === null && isOpen,
     lab: labOf(await readOrNull(join(folder, 'lab.md')), result),
     story,
     ...(appCopies.length > 0 && { applicationLogs: readApplicationLogs(folder, appCopies) }),

@@ -3,26 +3,21 @@
  * A finding of the simulator gets `<time>-finding-<pid>`, which becomes the latest run only through `markAsLatest`.
  */
 
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join, relative, resolve } from 'node:path'
 import { FOLDER_SCHEDULE } from '../../../events/saved-steps.ts'
-import { latestRun } from '../../../report/run-lookup.ts'
+import { ageMs, isRunOpen, latestRun } from '../../../report/run-lookup.ts'
 import { attempt } from '../../../util/attempt.ts'
 import { shellQuote } from '../../../util/io/command-hint.ts'
 import { EnvironmentFailure, systemReasonOf } from '../../../util/io/environment-errors.ts'
 import { makeLabDataFolder } from '../../../util/io/lab-data-folder.ts'
 import { makeFolder } from '../../../util/io/make-folder.ts'
-import { ownerMark, ownerStateOf } from '../../../util/io/process-identity.ts'
+import { ownerMark } from '../../../util/io/process-identity.ts'
 
 const MAX_KEPT_RUNS = 20
 const FINDING = 'finding'
 /** Sorts before every run, so that what a killed `minimise` has left is pruned first. */
 const REPLAYS = '0-replays-'
-/**
- * A run from another host or container counts as ended if its event file has not changed for this long. A running lab writes to that file
- * at least twice a second.
- */
-const ABANDONED_AFTER_MS = 3_600_000
 /** The longest time between the making of a folder and the writing of its `pid`, on a machine that stalls. */
 const MARKING_MS = 60_000
 
@@ -228,21 +223,6 @@ function isBeingMade(path: string): boolean {
   } catch {
     return false
   }
-}
-
-export function isRunOpen(path: string): boolean {
-  try {
-    const marked = ownerStateOf(readFileSync(join(path, 'pid'), 'utf8'))
-    return marked === 'elsewhere' ? ageMs(join(path, 'events.jsonl')) < ABANDONED_AFTER_MS : marked === 'running'
-  } catch {
-    return false
-  }
-}
-
-/** Avoids `Date.now`, which shows the simulated time in a thread that has loaded one of Node's modules for a simulated protocol. */
-function ageMs(path: string): number {
-  const now = new Date()
-  return now.getTime() - statSync(path).mtimeMs
 }
 
 /** Whether the folder holds a finding, or its result.json reports a failure. A run with neither does not count as failed. */

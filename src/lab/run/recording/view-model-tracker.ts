@@ -75,6 +75,10 @@ export class SceneTracker {
     await this.#sampler?.pollInvariants()
   }
 
+  async checkHistoryNow(): Promise<void> {
+    await this.#sampler?.checkHistoryNow()
+  }
+
   /** Resolves when all messages sent so far have been sampled. */
   async catchUp(): Promise<void> {
     await this.#sampler?.catchUp()

@@ -1,12 +1,13 @@
 /** Report section with the checkers' verdicts, incidents and host problems. */
+import { formatCoveredTime } from '../../../events/history-verdicts.ts'
 import { plural } from '../../../util/plural.ts'
 import { exitCodeLabel, exitOfSuite } from '../../exit-codes.ts'
 import { dilationLine, formatReportDuration, hostLossLine, incidentLine, incidentTitle, stallLine } from '../../formats/reporter-phrases.ts'
 import { describeExercised, earlierWordingNote } from '../../formats/scope-phrases.ts'
-import { isViolation } from '../../recording/check-verdicts.ts'
 import type { ReportData, ReportedCheck, SavedResult } from '../../recording/model.ts'
 import { EMPTY_HTML, type Html, html, slug } from '../html.ts'
 import { type BadgeTone, badgeToneOf, statusBadge } from '../status-badge.ts'
+import { hasProof } from './violations.ts'
 
 /** Returns one word for the run's outcome, or null if it has no result because it was still running or was killed. */
 export function runOutcomeLabel({ result }: ReportData): string | null {
@@ -30,22 +31,24 @@ ${judgements.filter(({ rows }) => (rows ?? []).length > 0).map(measurementTable)
 }
 
 function checkRow(check: ReportedCheck): Html {
-  const { name, verdict, why, operations, open, passed, final, failedStep } = check
-  const qualifier = failedStep
-    ? ', which failed the lab'
-    : !passed && verdict === 'invalid' && !final
-      ? ' when checked during the run'
-      : passed && verdict === 'invalid'
-        ? ', as the lab expects'
-        : ''
-  return html`<tr><th scope="row">${isViolation(check) ? html`<a href="#${slug(`violation-${name}`)}">${name}</a>` : name}</th><td>${statusBadge(toneOfCheck(check), verdict)}${qualifier}</td><td>${why}</td><td class="number">${operations}${open === 0 ? '' : `, ${open} of unknown outcome`}</td></tr>
+  const { name, verdict, why, operations, open, isLive, notPromised } = check
+  const count = isLive ? 'live check' : `${operations}${open === 0 ? '' : `, ${open} of unknown outcome`}`
+  return html`<tr><th scope="row">${hasProof(check) ? html`<a href="#${slug(`violation-${name}`)}">${name}</a>` : name}</th><td>${statusBadge(toneOfCheck(check), verdict)}${qualifierOf(check)}${notPromised === undefined ? '' : ' (not promised)'}</td><td>${why}</td><td class="number">${count}</td></tr>
 `
 }
 
-function toneOfCheck({ verdict, passed, final, failedStep }: ReportedCheck): BadgeTone {
+function qualifierOf({ verdict, passed, final, failedStep, isLive, upToNs }: ReportedCheck): string {
+  if (failedStep) return ', which failed the lab'
+  if (upToNs !== undefined) return ` ${formatCoveredTime(upToNs)}`
+  if (verdict !== 'invalid' || isLive) return ''
+  if (passed) return ', as the lab expects'
+  return final ? '' : ' when checked during the run'
+}
+
+function toneOfCheck({ verdict, passed, final, failedStep, isLive, notPromised }: ReportedCheck): BadgeTone {
   if (verdict === 'unknown') return 'open'
   if (passed) return 'good'
-  return final || failedStep ? 'bad' : 'quiet'
+  return final || failedStep || (isLive && notPromised === undefined) ? 'bad' : 'quiet'
 }
 
 function measurementTable({ name, rows }: ReportedCheck): Html {
@@ -84,22 +87,36 @@ export function isSimulated({ result }: ReportData): boolean {
 }
 
 function kindOfRun(recording: ReportData): string {
+  const { result, lab, isRunning } = recording
+  if (isRunning) return `${lab === null ? 'session' : 'lab'} still running at the time of this report`
+  if (result === null) return 'run that stopped without a result'
   if (isSimulated(recording)) return 'simulated run'
-  return recording.lab === null ? 'session' : 'one cluster of a lab'
+  return lab === null ? 'session' : 'one cluster of a lab'
 }
 
 export function outcomeBadge(recording: ReportData): Html {
   const word = runOutcomeLabel(recording)
-  // A report requested during an interactive session has no final result yet. Judge it by the checks that have run so far.
-  const isOpen = word === null && recording.lab === null && recording.judgements.length > 0
-  if (word === null && !isOpen) return statusBadge('open', 'no result: the run had not ended, or was killed')
   if (word !== null && word !== 'session') return statusBadge(badgeToneOf(word), word)
-  const what = isOpen ? 'session still running at the time of this report' : kindOfRun(recording)
-  const violated = [...new Set(recording.judgements.filter(({ verdict }) => verdict === 'invalid').map(({ name }) => name))]
-  if (violated.length > 0) return statusBadge('bad', `${what}: ${violated.join(', ')} did not hold`)
-  const open = recording.judgements.filter(({ verdict }) => verdict === 'unknown').map(({ name }) => name)
-  if (open.length > 0) return statusBadge('open', `${what}: ${open.join(', ')} cannot be decided`)
-  return recording.judgements.length === 0
-    ? statusBadge('quiet', `${what}, nothing was checked`)
-    : statusBadge('good', `${what}, every check passed`)
+  // A session has no overall result, and neither has a lab that has not ended. They are judged by the checks that have run.
+  const { judgements, result, lab, isRunning } = recording
+  const what = kindOfRun(recording)
+  const violations = judgements.filter(({ verdict }) => verdict === 'invalid')
+  const broken = namesOf(violations.filter(({ notPromised }) => notPromised === undefined))
+  const unpromised = namesOf(violations.filter(({ notPromised }) => notPromised !== undefined))
+  const undecided = namesOf(judgements.filter(({ verdict }) => verdict === 'unknown'))
+  const findings = [
+    ...(broken === '' ? [] : [`${broken} did not hold`]),
+    ...(unpromised === '' ? [] : [`${unpromised} did not hold (not promised)`]),
+    ...(undecided === '' ? [] : [`${undecided} cannot be decided`]),
+  ]
+  if (findings.length > 0) return statusBadge(violations.length > 0 ? 'bad' : 'open', `${what}: ${findings.join('; ')}`)
+  const isCutShort = result === null && (lab !== null || !isRunning)
+  if (judgements.length === 0) return statusBadge(isCutShort ? 'open' : 'quiet', `${what}, nothing was checked`)
+  const upToNs = Math.min(...judgements.flatMap((check) => check.upToNs ?? []))
+  if (Number.isFinite(upToNs)) return statusBadge('open', `${what}, no violation ${formatCoveredTime(upToNs)}`)
+  return isCutShort ? statusBadge('open', `${what}, no violation so far`) : statusBadge('good', `${what}, every check passed`)
+}
+
+function namesOf(checks: readonly ReportedCheck[]): string {
+  return [...new Set(checks.map(({ name }) => name))].join(', ')
 }

@@ -27,22 +27,38 @@ export function collectHighlights({ judgements }: Pick<ReportData, 'judgements'>
   return highlights
 }
 
+export function hasProof(check: ReportedCheck): boolean {
+  return isViolation(check) || (check.proofLines ?? []).length > 0
+}
+
+export function violationsTitle({ judgements }: Pick<ReportData, 'judgements'>): string {
+  const isPromised = judgements.some((check) => hasProof(check) && check.notPromised === undefined)
+  return isPromised ? 'Why this result is wrong' : 'Violations of what was not promised'
+}
+
 export function violationsSection(recording: Pick<ReportData, 'judgements'>, highlights: Highlights): Html {
-  const found = recording.judgements.filter(isViolation)
+  const found = recording.judgements.filter(hasProof)
   if (found.length === 0) return EMPTY_HTML
-  return html`<section id="violations" aria-labelledby="violations-title"><h2 id="violations-title">Why this result is wrong</h2>
+  return html`<section id="violations" aria-labelledby="violations-title"><h2 id="violations-title">${violationsTitle(recording)}</h2>
 ${found.map((check) => renderViolation(check, highlights))}
 </section>`
 }
 
 function renderViolation(check: ReportedCheck, highlights: Highlights): Html {
-  const { name, why, witness, witnessLeft, cycle } = check
+  const { name, why, notPromised, proofLines } = check
+  const proof =
+    proofLines === undefined ? drawnProof(check, highlights) : html`<p class="why">${why}</p><pre>${proofLines.join('\n')}</pre>`
   return html`<article class="violation" id="${slug(`violation-${name}`)}"><h3>${name}</h3>
-<p class="why" data-watch-ns="${witnessEndNs(check)}">${why}</p>
+${proof}${notPromised === undefined ? EMPTY_HTML : html`<p class="note">Note: ${notPromised}.</p>`}</article>`
+}
+
+function drawnProof(check: ReportedCheck, highlights: Highlights): Html {
+  const { name, why, witness, witnessLeft, cycle } = check
+  return html`<p class="why" data-watch-ns="${witnessEndNs(check)}">${why}</p>
 ${cycle === undefined ? EMPTY_HTML : renderDependencyCycle(cycle)}${witnessChart(name, witness, highlights)}
 <table><thead><tr><th scope="col"></th><th scope="col">who</th><th scope="col">asked</th><th scope="col" class="number">at</th><th scope="col" class="number">until</th><th scope="col">answer</th><th scope="col">by</th></tr></thead>
 <tbody>${witness.map((operation) => row(nameIn(highlights, operation), operation))}</tbody></table>
-${witnessLeft > 0 ? html`<p class="note">Not shown: ${witnessLeft} later operations that belong to it.</p>` : EMPTY_HTML}</article>`
+${witnessLeft > 0 ? html`<p class="note">Not shown: ${witnessLeft} later operations that belong to it.</p>` : EMPTY_HTML}`
 }
 
 function nameIn(highlights: Highlights, operation: ShownOperation): string {

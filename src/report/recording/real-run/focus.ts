@@ -66,8 +66,10 @@ export async function chooseFocus(run: JudgedRun, batches: OperationBatches): Pr
 /** What failed the run comes first. A violation that a lab expected, or that a session found, is explained if nothing else failed. */
 function firstFailure({ story, result, judgements }: JudgedRun): Failure | null {
   const violations = judgements
-    .filter(({ verdict }) => verdict === 'invalid')
+    // The first screen of a lab is about what the lab checks.
+    .filter(({ verdict, isLive }) => verdict === 'invalid' && !(isLive && result?.kind === 'lab'))
     .sort((a, b) => Number(b.witness.length > 0) - Number(a.witness.length > 0))
+    .sort((a, b) => Number(b.notPromised === undefined) - Number(a.notPromised === undefined))
   const ofCheck = (check: ReportedCheck | undefined): Failure | null => (check === undefined ? null : failureOfCheck(check, story))
   const block = result?.cases.find(({ status }) => status === 'failed')
   if (block !== undefined) return ofCheck(violations.find(({ name }) => name === failedCheck(block)?.name)) ?? failureOfBlock(block, story)
@@ -82,7 +84,7 @@ function firstFailure({ story, result, judgements }: JudgedRun): Failure | null 
 }
 
 export function failureOfCheck(check: ReportedCheck, story: EventSummary): Failure {
-  const { name, why, responsible } = check
+  const { name, why, responsible, notPromised } = check
   if (name === INVARIANTS_CHECK && check.witness.length === 0) {
     const brokenRule = brokenRuleOf(check, story)
     return { cause: brokenRule.cause, atNs: brokenRule.atNs, brokenRule }
@@ -90,7 +92,12 @@ export function failureOfCheck(check: ReportedCheck, story: EventSummary): Failu
   const { told, lastNs } = story
   // The lab may have seen the violation long before the check reports it.
   const broken = told.find(({ type, text }) => type === 'broken' && text === `BROKEN ${why}`)
-  return { cause: { rule: name, sentence: why, ...(responsible && { responsible }) }, atNs: broken?.atNs ?? check.atNs ?? lastNs, check }
+  const promise = notPromised !== undefined && { heading: `Violated: ${name} (not promised)`, background: `Note: ${notPromised}.` }
+  return {
+    cause: { rule: name, sentence: why, ...promise, ...(responsible && { responsible }) },
+    atNs: broken?.atNs ?? check.atNs ?? lastNs,
+    check,
+  }
 }
 
 export function failureOfBlock(block: CaseResult, { blocks, commands, lastNs }: EventSummary): Failure {

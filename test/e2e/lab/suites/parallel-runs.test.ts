@@ -2,7 +2,8 @@
 import { existsSync, mkdirSync, readdirSync, realpathSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { expect, test } from 'vitest'
-import { baseOfRun, isRunOpen, makeRunFolder } from '../../../../src/lab/run/recording/run-folder.ts'
+import { baseOfRun, makeRunFolder } from '../../../../src/lab/run/recording/run-folder.ts'
+import { isRunOpen } from '../../../../src/report/run-lookup.ts'
 import { block, labText, run } from '../../../lab/suites/run-labs-fixture.ts'
 
 const FAILING = labText(block('Fails', ['> put k v', '> get k', 'another value']))
