@@ -3,9 +3,10 @@
 import { describeTimer, formatTimeLeft } from '../../events/fault-timers.ts'
 import { isStarting } from '../../events/health-intervals.ts'
 import { LIVE_CHECK, summariseVerdicts } from '../../events/history-verdicts.ts'
-import type { Scene, ThroughputPoint } from '../../events/scene/scene.ts'
+import type { NodeScene, Scene, ThroughputPoint } from '../../events/scene/scene.ts'
 import type { StatusFact } from '../../protocol/display-types.ts'
-import { isNode } from '../../protocol/endpoint-ids.ts'
+import { abbreviateIds, isNode } from '../../protocol/endpoint-ids.ts'
+import type { DisplayLabels } from '../../protocol/leader-labels.ts'
 import { plural } from '../../util/plural.ts'
 import { ellipsize, printable, textWidth, wrapWords } from '../../util/text-width.ts'
 import { formatLatencyMs, type OperationRates, opsPerSecond, recentRates } from '../draw/number-format.ts'
@@ -168,12 +169,27 @@ function faultLabels({ faults, timers = [], nowNs }: Scene, dot: string): readon
 }
 
 /** Renders the leader and its term, or the mode's cluster-wide status values if the mode has no single leader. */
-function leaderSpans({ facts, leader, term, leaderLabels, observed }: Scene): StyledRow {
+function leaderSpans(scene: Scene): StyledRow {
+  const { facts, leader, term, leaderLabels, observed, nodes } = scene
   if (facts !== null)
     return facts.filter(({ phrase }) => phrase !== '').flatMap((fact, at) => [span(at === 0 ? ' ' : '  '), ...factSpans(fact)])
   const terms = term === null ? [] : [span(`  ${printable(leaderLabels.term)} `, 'dim'), span(String(term), 'bold')]
   if (leader === null) return observed === null ? [] : [span(` no ${printable(leaderLabels.lead)}`, 'warn'), ...terms]
+  const others = nodes.filter(({ id, state, weight }) => id !== leader && isNode(id) && state === 'live' && weight === 'lead')
+  const current = nodes.filter(({ id, state, weight }) => id === leader && state === 'live' && weight === 'lead')
+  if (current.length > 0 && others.length > 0) return severalLeadersSpans([...current, ...others], leaderLabels)
   return [span(` ${printable(leaderLabels.lead)} `, 'dim'), span(leader, 'bold'), ...terms]
+}
+
+/** Renders `two leaders: n2 (term 2), n1 (term 1)`. With more leaders, the terms would not fit. */
+function severalLeadersSpans(leaders: readonly NodeScene[], { lead, term }: DisplayLabels): StyledRow {
+  const several = lead.replace(/(?<![aeiou])y$/, 'ie').concat('s')
+  if (leaders.length > 2) return [span(printable(` ${leaders.length} ${several}: ${abbreviateIds(leaders.map(({ id }) => id))}`), 'warn')]
+  const names = leaders.map(({ id, facts }) => {
+    const value = facts.find(({ name }) => name === term)?.value
+    return value === undefined ? id : `${id} (${term} ${value})`
+  })
+  return [span(printable(` two ${several}: ${names.join(', ')}`), 'warn')]
 }
 
 function factSpans({ name, value, phrase, warn }: StatusFact): StyledRow {

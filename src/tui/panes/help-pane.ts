@@ -91,8 +91,8 @@ function glyphsTopic(leaderLabels: DisplayLabels | null, tolerates: number | nul
     [glyphs('solid', 'hollow', 'lost'), `a log entry: committed, uncommitted, overwritten; coloured by ${term}`] as const
   const numbered = (term: string) =>
     [
-      `3${glyphFor('solid', style).repeat(2)}7`,
-      `four entries: three of ${term} 3, one of ${term} 7. A digit marks where a ${term} begins`,
+      `3${glyphFor('solid', style).repeat(2)}7${glyphFor('solid', style)}`,
+      `three entries: two of ${term} 3, then one of ${term} 7`,
     ] as const
   return {
     name: 'signs',

@@ -5,11 +5,15 @@ import type { LogStrip, RingLayout } from '../../protocol/display-types.ts'
 import { plural } from '../../util/plural.ts'
 import { BLANK_CELL, joinCells, type ScreenCell } from '../draw/cell-rows.ts'
 import { levelGlyph } from '../draw/sparkline.ts'
-import { glyphFor, hue, hueBadge, nodeHue } from '../style/glyphs.ts'
+import { glyphFor, hue, nodeHue } from '../style/glyphs.ts'
 import { type Style, type StyledRow, span } from '../style/styled-text.ts'
 
 export interface StripWindow {
   readonly first: number
+  readonly last: number
+  /** The width of the term number before an entry, by index. Every log has a number where any of them begins a term, so they stay aligned. */
+  readonly labels: ReadonlyMap<number, number>
+  /** The width of the picture's column. */
   readonly cells: number
 }
 
@@ -38,34 +42,52 @@ export function stripWindow(nodes: readonly NodeScene[], cells: number): StripWi
     null,
   )
   const last = Math.max(longest?.last ?? 0, ...nodes.map(({ overwritten }) => overwritten?.to ?? 0))
-  const first = Math.max(1, longest?.from ?? 1, last - cells + 1)
-  return { first, cells: Math.min(cells, last - first + 1) }
+  const oldest = Math.max(1, longest?.from ?? 1, last - cells + 1)
+  const logs = nodes.flatMap(({ strip }) => (strip === null ? [] : [termsIn(strip, oldest - 1)]))
+  const labelWidth = (index: number): number => Math.max(0, ...logs.map((terms) => String(terms.get(index) ?? '').length))
+  const beginsTerm = (index: number): boolean => logs.some((terms) => terms.has(index) && terms.get(index) !== terms.get(index - 1))
+  const labels = new Map<number, number>()
+  let first = last + 1
+  // `used` leaves out the number of the first entry, which always has one.
+  let used = 0
+  for (let index = last; index >= oldest; index--) {
+    const label = first <= last && beginsTerm(first) ? labelWidth(first) : 0
+    if (used + label + 1 + labelWidth(index) > cells) break
+    if (label > 0) labels.set(first, label)
+    used += label + 1
+    first = index
+  }
+  return { first, last, labels: labels.set(first, labelWidth(first)), cells }
 }
 
 /**
- * Draws a node's log: committed entries are solid, uncommitted ones hollow, and recently overwritten ones a cross. Each term's number is
- * written over its first entries, if it fits. The digits keep the colour of their entries, so that adjacent terms 3, 6 and 9 do not read as
- * 369.
+ * Draws a node's log: committed entries are solid, uncommitted ones hollow, and recently overwritten ones a cross. A term's number stands
+ * before its first entry, as in the view of the logs: `1■■■2■□`.
  */
 export function logStripRow(node: NodeScene, window: StripWindow | undefined, nowNs: number, style: Style): StyledRow {
   const { strip } = node
   if (strip === null || window === undefined) return []
-  const entries = entriesIn(strip, window)
+  const terms = termsIn(strip, window.first)
   const cells: ScreenCell[] = []
-  for (let index = window.first; index < window.first + window.cells; index++) {
-    cells.push(
-      wasJustOverwritten(node, index, nowNs)
-        ? { sign: glyphFor('lost', style), tone: 'bad' }
-        : cellOf(strip, entries.get(index), index, style),
-    )
+  for (let index = window.first; index <= window.last; index++) {
+    const term = terms.get(index)
+    const entry: ScreenCell = wasJustOverwritten(node, index, nowNs)
+      ? { sign: glyphFor('lost', style), tone: 'bad' }
+      : cellOf(strip, term, index, style)
+    cells.push(...labelCells(term, window.labels.get(index) ?? 0), entry)
   }
   const isBeforeWindow = cells.length > 0 && cells.every((cell) => cell === BLANK_CELL)
   return isBeforeWindow ? lagRow(strip, window) : joinCells(cells)
 }
 
+function labelCells(term: number | undefined, width: number): readonly ScreenCell[] {
+  if (term === undefined || width === 0) return Array.from({ length: width }, () => BLANK_CELL)
+  return [...String(term).padStart(width)].map((sign) => ({ sign, tone: hue(term) }))
+}
+
 /** Says how many entries a log lacks, in place of a picture that would be empty. */
-function lagRow({ last }: LogStrip, { first, cells }: StripWindow): StyledRow {
-  const missing = first + cells - 1 - last
+function lagRow(strip: LogStrip, { last, cells }: StripWindow): StyledRow {
+  const missing = last - strip.last
   const long = `${plural(missing, 'entry', 'entries')} behind`
   return [span(long.length <= cells ? long : `${missing} behind`, 'warn')]
 }
@@ -74,31 +96,22 @@ function wasJustOverwritten({ overwritten }: NodeScene, index: number, nowNs: nu
   return overwritten !== null && isRecentOverwrite(overwritten, nowNs) && index >= overwritten.from && index <= overwritten.to
 }
 
-interface StripEntry {
-  readonly term: number
-  readonly digit: string | undefined
-}
-
-function cellOf({ last, commit }: LogStrip, entry: StripEntry | undefined, index: number, style: Style): ScreenCell {
+function cellOf({ last, commit }: LogStrip, term: number | undefined, index: number, style: Style): ScreenCell {
   if (index > last) return BLANK_CELL
   // Nodes report only the end of their log. This entry is older, so its term is unknown and it is drawn as a dot.
-  if (entry === undefined) return { sign: glyphFor('dot', style), tone: 'dim' }
-  const isCommitted = index <= commit
-  if (entry.digit === undefined) return { sign: glyphFor(isCommitted ? 'solid' : 'hollow', style), tone: hue(entry.term) }
-  return { sign: entry.digit, tone: isCommitted ? hueBadge(entry.term) : hue(entry.term) }
+  if (term === undefined) return { sign: glyphFor('dot', style), tone: 'dim' }
+  return { sign: glyphFor(index <= commit ? 'solid' : 'hollow', style), tone: hue(term) }
 }
 
-function entriesIn({ from, runs }: LogStrip, window: StripWindow): ReadonlyMap<number, StripEntry> {
-  const entries = new Map<number, StripEntry>()
+/** Returns the term of each reported entry from the index `first` on. */
+function termsIn({ from, runs }: LogStrip, first: number): ReadonlyMap<number, number> {
+  const terms = new Map<number, number>()
   let index = from
   for (const [term, count] of runs) {
-    const begin = Math.max(index, window.first)
-    const end = Math.min(index + count, window.first + window.cells)
-    const number = String(term)
-    for (let at = begin; at < end; at++) entries.set(at, { term, digit: number.length <= end - begin ? number[at - begin] : undefined })
+    for (let at = Math.max(index, first); at < index + count; at++) terms.set(at, term)
     index += count
   }
-  return entries
+  return terms
 }
 
 /**

@@ -113,8 +113,8 @@ function messageRow(group: readonly Arrow[], lanes: Lanes): ScreenCell[] {
     if (state !== 'lost') write(row, Math.min(from, head), signs.line.repeat(Math.abs(head - from) + 1), tone)
   const [goesRight, goesLeft] = [group.some(({ from, to }) => to > from), group.some(({ from, to }) => to < from)]
   write(row, first.from, goesRight && goesLeft ? signs.toBoth : goesRight ? signs.toRight : signs.toLeft, tone)
-  const label = plainLabel(first.message.label)
-  write(row, labelPosition(group, label.length, lanes), label, group.some(isMoving) ? 'bold' : 'plain')
+  const { start, label } = placedLabel(group, first, lanes)
+  write(row, start, label, group.some(isMoving) ? 'bold' : 'plain')
   for (const arrow of group) write(row, arrow.head, headSign(arrow, lanes), tone)
   for (const arrow of group) {
     const { start, text } = receiverMark(arrow, lanes)
@@ -135,14 +135,30 @@ function receiverMark({ message, from, to, state }: Arrow, { cells, width, signs
   return { start: to > from ? Math.min(to, cells - text.length) : Math.max(0, to + 1 - text.length), text }
 }
 
-/** Returns the place beside the row's arrows that is nearest to the sender or, if they span the row, a place on them. */
-function labelPosition(group: readonly Arrow[], length: number, lanes: Lanes): number {
-  const from = group[0]?.from ?? 0
+/** Returns the wordings of a row's label, longest first: `n3→n1,n2 vote`, `n3: vote` and `vote`. */
+function labelsOf(group: readonly Arrow[], { from, label }: MessageInFlight, { at, signs }: Lanes): readonly string[] {
+  const receivers = group.map(({ message }) => message.to)
+  const others = [...at.keys()].filter((id) => id !== CLIENTS && id !== from)
+  const isToAll = receivers.length > 1 && others.every((id) => receivers.includes(id))
+  const [sender, to, type] = [from, isToAll ? 'all' : receivers.join(','), label].map(plainLabel)
+  return [`${sender}${signs.to}${to} ${type}`, `${sender}: ${type}`, `${type}`]
+}
+
+/** Returns the longest label that has room: beside the row's arrows and nearest to the sender, or else on them, before any receiver. */
+function placedLabel(group: readonly Arrow[], { message, from }: Arrow, lanes: Lanes): { start: number; label: string } {
   const ends = group.map((arrow) => receiverMark(arrow, lanes)).flatMap(({ start, text }) => [start, start + Math.max(0, text.length - 1)])
   const [left, right] = [Math.min(from, ...ends), Math.max(from, ...ends)]
-  const beside = [left - 1 - length, right + 2]
-  const places = [...(from - left <= right - from ? beside : beside.reverse()), right > from ? from + 2 : from - 1 - length]
-  return places.find((start) => start >= 0 && start + length <= lanes.cells) ?? 0
+  const labels = labelsOf(group, message, lanes)
+  for (const label of labels) {
+    const { length } = label
+    const beside = [left - 1 - length, right + 2]
+    const onArrow = right > from ? from + 2 : from - 1 - length
+    const isFree = label === labels.at(-1) || ends.every((end) => end < onArrow - 1 || end > onArrow + length)
+    const places = [...(from - left <= right - from ? beside : beside.reverse()), ...(isFree ? [onArrow] : [])]
+    const start = places.find((place) => place >= 0 && place + length <= lanes.cells)
+    if (start !== undefined) return { start, label }
+  }
+  return { start: 0, label: plainLabel(message.label) }
 }
 
 /** Draws each routine message as an arrowhead, and writes its type behind it where there is room. */

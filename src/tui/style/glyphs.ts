@@ -70,10 +70,6 @@ export function invariantGlyph(holds: boolean | null, style: Style): Span {
   return holds ? span(glyphFor('holds', style), 'good') : span(glyphFor('unhealthy', style), 'bad')
 }
 
-export function hueBadge(number: number): Tone {
-  return `${hue(number)}-badge`
-}
-
 const hues = ['hue0', 'hue1', 'hue2', 'hue3', 'hue4', 'hue5'] as const
 
 /** Derives a node's colour from its number, so that the colour survives membership changes. */

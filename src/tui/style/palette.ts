@@ -8,7 +8,7 @@ type Hue = `hue${0 | 1 | 2 | 3 | 4 | 5}`
 type Severity = 'good' | 'warn' | 'bad'
 
 /** A text style named by its meaning. A `-badge` style uses the colour as the background. */
-export type Tone = 'plain' | 'dim' | 'bold' | 'accent' | 'reverse' | Severity | Hue | `${Severity | Hue}-badge`
+export type Tone = 'plain' | 'dim' | 'bold' | 'accent' | 'reverse' | Severity | Hue | `${Severity}-badge`
 
 /** The available palettes. `sixteen` is for 16-colour terminals, which define the actual colours themselves. */
 export type PaletteName = 'dark' | 'light' | 'sixteen'
@@ -40,12 +40,6 @@ export const palettes: Readonly<Record<PaletteName, Palette>> = {
     hue3: text(153),
     hue4: text(219),
     hue5: text(159),
-    'hue0-badge': badge(BLACK, 111),
-    'hue1-badge': badge(BLACK, 176),
-    'hue2-badge': badge(BLACK, 80),
-    'hue3-badge': badge(BLACK, 153),
-    'hue4-badge': badge(BLACK, 219),
-    'hue5-badge': badge(BLACK, 159),
   },
   light: {
     ...DEFAULT_COLOUR_TONES,
@@ -63,12 +57,6 @@ export const palettes: Readonly<Record<PaletteName, Palette>> = {
     hue3: text(57),
     hue4: text(127),
     hue5: text(58),
-    'hue0-badge': badge(WHITE, 25),
-    'hue1-badge': badge(WHITE, 90),
-    'hue2-badge': badge(WHITE, 23),
-    'hue3-badge': badge(WHITE, 57),
-    'hue4-badge': badge(WHITE, 127),
-    'hue5-badge': badge(WHITE, 58),
   },
   sixteen: {
     ...DEFAULT_COLOUR_TONES,
@@ -87,11 +75,5 @@ export const palettes: Readonly<Record<PaletteName, Palette>> = {
     hue3: '94',
     hue4: '95',
     hue5: '96',
-    'hue0-badge': '34;7',
-    'hue1-badge': '35;7',
-    'hue2-badge': '36;7',
-    'hue3-badge': '94;7',
-    'hue4-badge': '95;7',
-    'hue5-badge': '96;7',
   },
 }

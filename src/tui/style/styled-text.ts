@@ -29,12 +29,6 @@ const MONOCHROME_CODES: Partial<Record<Tone, string>> = {
   'good-badge': sixteen.reverse,
   'warn-badge': sixteen.reverse,
   'bad-badge': sixteen.reverse,
-  'hue0-badge': sixteen.reverse,
-  'hue1-badge': sixteen.reverse,
-  'hue2-badge': sixteen.reverse,
-  'hue3-badge': sixteen.reverse,
-  'hue4-badge': sixteen.reverse,
-  'hue5-badge': sixteen.reverse,
 }
 
 export function withoutEscapes({ ascii }: Style): Style {

@@ -19,9 +19,9 @@ const vote = (to: string): MessageInFlight => ({ from: 'n1', to, label: 'vote', 
 test('a broadcast has one row, in which each arrow grows to its receiver and stays', () => {
   expect([50, 100, 150, 900].map((nowNs) => draw([vote('n2'), vote('n3')], nowNs)[1])).toEqual([
     '      |           |           |           |',
-    '      |      vote +>......................|',
-    '      |      vote +----->----->...........|',
-    '      |      vote +---------->----------->|',
+    '      n1>all vote +>......................|',
+    '      n1>all vote +----->----->...........|',
+    '      n1>all vote +---------->----------->|',
   ])
 })
 
@@ -39,8 +39,8 @@ function cut(a: string, b: string): ImpairedLink[] {
 }
 
 test('a lost message says why it was lost', () => {
-  expect(draw([vote('n2'), { ...vote('n3'), lostAt: 'link' }], 900)[1]).toBe('      |      vote +---------->.......lost x')
-  expect(draw([{ ...vote('n2'), lostAt: 'receiver' }], 900)[1]).toBe('      |      vote +......down x           |')
+  expect(draw([vote('n2'), { ...vote('n3'), lostAt: 'link' }], 900)[1]).toBe('      n1>all vote +---------->.......lost x')
+  expect(draw([{ ...vote('n2'), lostAt: 'receiver' }], 900)[1]).toBe('      |n1>n2 vote +......down x           |')
 })
 
 test.each([3, 5, 12])('among %i nodes, the cross of a broadcast stands on the line of the node that misses it', (count) => {
@@ -61,7 +61,7 @@ test('a message has its number at its receiver, from its departure until it arri
     { ...vote('n2'), number: 7 },
     { ...vote('n3'), number: 8 },
   ]
-  expect(draw(messages, 100)[1]).toBe('      |      vote +>..........#7..........#8')
+  expect(draw(messages, 100)[1]).toBe('      n1>all vote +>..........#7..........#8')
   expect(draw(messages, 200)[1]).not.toContain('#')
 })
 
@@ -114,4 +114,16 @@ test('at 80×24 the messages take the place of the node table only in a lesson',
   const layout = (guided: boolean) => screenLayout({ columns: 80, rows: 24, nodes: 5, banner: 0, guided, isSlowMotion: true })
   expect(layout(false)).toMatchObject({ nodes: 6, flights: 9 })
   expect(layout(true)).toMatchObject({ nodes: 0, flights: 9 })
+})
+
+test('a label names the receivers if it has room, and else at least the sender', () => {
+  const row = (label: string): string | undefined =>
+    draw(
+      ['n2', 'n3'].map((to) => ({ ...vote(to), label })),
+      900,
+      4,
+      { columns: 40, rows: 4 },
+    )[1]
+  expect(row('a')).toContain('n1>n2,n3 a')
+  expect(row('vote')).toContain('n1: vote')
 })

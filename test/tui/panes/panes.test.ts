@@ -50,6 +50,13 @@ describe('the header', () => {
     ])
   })
 
+  it('names both nodes that consider themselves leader, but not one that is asleep', () => {
+    const leading = (id: string, term: string): NodeScene => ({ ...liveNode(id), weight: 'lead', facts: [{ name: 'term', value: term }] })
+    const [old, current] = [leading('n1', '1'), leading('n4', '2')]
+    expect(header({ ...busy, nodes: [old, current] }, 80)[1]).toMatch(/^ two leaders: n4 \(term 2\), n1 \(term 1\) /)
+    expect(header({ ...busy, nodes: [{ ...old, state: 'asleep' }, current] }, 80)[1]).toMatch(/^ leader n4 /)
+  })
+
   it('shows the reason for a predicted decline instead of the reason for current health', () => {
     const predicted = { state: 'degraded', uncertain: false, spare: 1, why: '1 of 5 down; can lose 1 more' } as const
     expect(header({ ...healthyScene, predicted })[0]).toMatch(/^ ● healthy {2}so far, but 1 of 5 down; can lose 1 more +raft/)
@@ -199,8 +206,8 @@ describe('the node rows', () => {
   it('show a header, then one row per node with the logs aligned', () => {
     expect(texts(nodeRows({ scene: { nodes, ring: null, nowNs: 0 }, chosen: null, moreBy }, { columns: 90, rows: 4 }, style))).toEqual([
       '     node state role          term last commit applied lag memory  log',
-      '   ★ n1   live  leader           1    5      4       4   0  48 MB  1■■■□',
-      '   ● n2   live  follower         1    4      4       4   0  48 MB  1■■■',
+      '   ★ n1   live  leader           1    5      4       4   0  48 MB  1■■■■□',
+      '   ● n2   live  follower         1    4      4       4   0  48 MB  1■■■■',
       '   ✗ n3   dead                                              48 MB',
     ])
   })
@@ -208,7 +215,7 @@ describe('the node rows', () => {
   it('keep the log visible beside a lesson: drop memory first, then numbers that the log shows', () => {
     const [head, first] = texts(nodeRows({ scene: { nodes, ring: null, nowNs: 0 }, chosen: null, moreBy }, { columns: 65, rows: 4 }, style))
     expect(head).toMatch(/ term last commit {2}log$/)
-    expect(first).toMatch(/1■■■□$/)
+    expect(first).toMatch(/1■■■■□$/)
     const slow = nodes.map((node) => ({ ...node, disk: node.id === 'n2' ? 'slow 200 ms' : null }))
     const rows = texts(nodeRows({ scene: { nodes: slow, ring: null, nowNs: 0 }, chosen: null, moreBy }, { columns: 65, rows: 4 }, style))
     expect(rows[0]).toMatch(/ disk, clock +log$/)
@@ -323,17 +330,17 @@ describe('the log strip', () => {
     const nodes = logs.map((strip, i): NodeScene => ({ ...liveNode(`n${i + 1}`), strip }))
     const rows = texts(nodeRows({ scene: { nodes, ring: null, nowNs: 0 }, chosen: null, moreBy }, { columns: 120, rows: 3 }, style))
     expect(rows[0]).toMatch(/ log$/)
-    expect(rows[2]).toMatch(/ 1■■■■$/)
+    expect(rows[2]).toMatch(/ 1■■■■■$/)
   })
 
   it('briefly shows an overwritten entry as a cross', () => {
     const node = { ...liveNode('n1', { last: 6, commit: 3 }), overwritten: { atNs: 10e9, from: 5, to: 7 } }
     const window = stripWindow([node], 20)
-    expect(text(logStripRow(node, window, 11e9, style))).toBe('1■■□×××')
-    expect(text(logStripRow(node, window, 20e9, style))).toBe('1■■□□□')
+    expect(text(logStripRow(node, window, 11e9, style))).toBe('1■■■□×××')
+    expect(text(logStripRow(node, window, 20e9, style))).toBe('1■■■□□□')
   })
 
-  it('each term has its own colour and, if it fits, its number; a short log starts in its own column', () => {
+  it('each term has its own colour and number; a short log starts in its own column', () => {
     const node: NodeScene = {
       ...liveNode('n1'),
       strip: {
@@ -349,18 +356,28 @@ describe('the log strip', () => {
       },
     }
     const row = logStripRow(node, stripWindow([node], 20), 0, style)
-    expect(text(row)).toBe('1■■2■■15■')
-    expect(new Set(row.map((one) => one.tone.replace('-badge', ''))).size).toBe(4)
-    // A committed entry is drawn as a filled cell (a badge), even when it shows a term number.
-    expect(row.filter((one) => one.tone.endsWith('-badge')).map((one) => one.text)).toEqual(['1', '2', '15'])
+    expect(text(row)).toBe('1■■■2■■12■15■■■')
+    expect(new Set(row.map((one) => one.tone)).size).toBe(4)
     const late: NodeScene = { ...liveNode('n2'), strip: { from: 4, runs: [[2, 2]], last: 5, commit: 4 } }
-    expect(text(logStripRow(late, stripWindow([node, late], 20), 0, style))).toBe('···2□')
+    expect(text(logStripRow(late, stripWindow([node, late], 20), 0, style))).toBe(' ···2■□')
+  })
+
+  it('keeps logs with different terms aligned, and never exceeds its width', () => {
+    const withRuns = (id: string, ...runs: [number, number][]): NodeScene => ({
+      ...liveNode(id),
+      strip: { from: 1, runs, last: 5, commit: 2 },
+    })
+    const nodes = [withRuns('n1', [1, 5]), withRuns('n2', [1, 3], [9, 1], [10, 1])]
+    const rows = (cells: number): string[] => nodes.map((node) => text(logStripRow(node, stripWindow(nodes, cells), 0, style)))
+    expect(rows(20)).toEqual(['1■■□1□ 1□', '1■■□9□10□'])
+    expect(rows(7)).toEqual(['1□1□ 1□', '1□9□10□'])
+    expect(rows(6)).toEqual(['1□ 1□', '9□10□'])
   })
 
   it('a log that ends before the picture begins says how many entries it lacks', () => {
     const upTo = (last: number): NodeScene => ({ ...liveNode('n1'), strip: { from: 1, runs: [[1, last]], last, commit: last } })
     const row = (last: number, cells: number): string => text(logStripRow(upTo(last), stripWindow([upTo(664)], cells), 0, style))
-    expect([row(297, 13), row(297, 30), row(651, 13), row(652, 13)]).toEqual(['367 behind', '367 entries behind', '13 behind', '1'])
+    expect([row(297, 13), row(297, 30), row(652, 13), row(653, 13)]).toEqual(['367 behind', '367 entries behind', '12 behind', '1■'])
   })
 })
 

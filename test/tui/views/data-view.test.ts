@@ -146,3 +146,10 @@ it('every mode has its own name for the view', () => {
   const names = [...modes].map(([name, { display: { banner } = {} }]) => [name, viewLabels(view('ring or log'), banner ?? null).name])
   expect(Object.fromEntries(names)).toEqual({ raft: 'log', primary: 'log', dynamo: 'ring', sharded: 'shards', jobs: 'tasks' })
 })
+
+it('a log that ends before the picture begins says how far it lags', () => {
+  const upTo = (last: number) => ({ from: Math.max(1, last - 60), runs: [[1, Math.min(last, 61)]] as const, last, commit: last })
+  const rows = drawn('ring or log', withLogs(raft(3), [upTo(245), upTo(211), upTo(0)]), { columns: 80, rows: 12 })
+  expect(rows.find((row) => row.startsWith(' n2'))).toMatch(/ 34 entries behind.* 211$/)
+  expect(rows.find((row) => row.startsWith(' n3'))).toMatch(/ 245 entries behind/)
+})

@@ -15,6 +15,7 @@ const SIGNS = {
   toBoth: '┼',
   lost: '✗',
   ahead: '·',
+  to: '→',
   sideStart: '╭',
   sideEnd: '╮',
 }
@@ -28,6 +29,7 @@ const ASCII_SIGNS: typeof SIGNS = {
   toBoth: '+',
   lost: 'x',
   ahead: '.',
+  to: '>',
   sideStart: '[',
   sideEnd: ']',
 }

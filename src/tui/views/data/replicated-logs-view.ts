@@ -1,6 +1,8 @@
 /** Shows the replicated logs aligned by index, one row per node, and marks where they diverge. */
+
 import type { NodeScene } from '../../../events/scene/scene.ts'
 import type { LogStrip } from '../../../protocol/display-types.ts'
+import { plural } from '../../../util/plural.ts'
 import { BLANK_CELL, fitColumn, joinCells, type ScreenCell } from '../../draw/cell-rows.ts'
 import { glyphFor, hue } from '../../style/glyphs.ts'
 import { type Span, type Style, type StyledRow, span, type Tone } from '../../style/styled-text.ts'
@@ -30,7 +32,10 @@ export function logSheet({ scene, state, area, style }: SheetRequest): Sheet {
     const nameCell = [span(fitColumn(node.id, name - 1), tone), span(' ')]
     const roleCell = role === 0 ? [] : [span(fitColumn(roleOrState(node), role), node.state === 'live' ? 'dim' : 'warn')]
     const values = facts.map((cells, i) => factSpan(node, FACTS[i] ?? '', cells))
-    return [...nameCell, ...roleCell, ...joinCells(logCells(node, range, divergent, style)), ...values]
+    const cells = logCells(node, range, divergent, style)
+    const lag = cells.every((cell) => cell === BLANK_CELL) ? lagText(node, nodes) : null
+    const log = lag === null ? joinCells(cells) : [span(fitColumn(lag, cells.length), 'warn')]
+    return [...nameCell, ...roleCell, ...log, ...values]
   })
   const marks: StyledRow = [span(margin), ...joinCells(divergenceCells(divergent, range, style))]
   const words = [
@@ -43,6 +48,14 @@ export function logSheet({ scene, state, area, style }: SheetRequest): Sheet {
     body,
     foot: [...(divergent.size > 0 ? [marks] : []), ...divergenceSummary(nodes, divergent, scene.leaderLabels.term, style)],
   }
+}
+
+/** Says how many entries a log lacks, in place of a row that would be empty. Returns null if it lacks none. */
+function lagText({ strip }: NodeScene, nodes: readonly NodeScene[]): string | null {
+  if (strip === null) return null
+  const missing = Math.max(...nodes.map((node) => node.strip?.last ?? 0)) - strip.last
+  if (missing === 0) return null
+  return `${plural(missing, 'entry', 'entries')} behind: its log ${strip.last === 0 ? 'is empty' : `ends at ${strip.last}`}`
 }
 
 function roleOrState({ state, role }: NodeScene): string {
