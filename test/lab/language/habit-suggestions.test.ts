@@ -12,6 +12,13 @@ test.each([
   ['kill node9', undefined],
   ['add n6', 'join n6'],
   ['add balance', undefined],
+  ['get x from n2', 'get x via=n2'],
+  ['put x 1 on n2', 'put x 1 via=n2'],
+  ['load 100', 'load start rate=100/s'],
+  ['load 10', 'load start clients=10'],
+  ['stop', 'load stop'],
+  ['stop n2', 'kill n2'],
+  ['timeout n2', 'transfer n2'],
   ['expect get a', expect.stringMatching(/^local\(/)],
 ])('%s is refused with the suggestion %s', async (line, nearest) => {
   const result = parseLine(line, { mode: await loadMode('raft'), nodes: ['n1', 'n2', 'n3'] })

@@ -27,10 +27,12 @@ const RULES: readonly Rule[] = [
   missingUnits,
   amountsAsOptions,
   restartAsKill,
+  nodeAsVia,
   keyAndValue,
   withoutFillerWords,
   linkSides,
   loadAmount,
+  loadRate,
   missingStart,
   missingOffset,
   missingNewNode,
@@ -179,6 +181,15 @@ function restartAsKill({ spec, args }: RefusedCommand): Guess | null {
   return { words: ['kill', ...args], message: '"restart" starts a node at once, and "kill" with for= keeps it down for a time' }
 }
 
+/** Rewrites `get city from n2` and `put city Oslo on n2`. */
+function nodeAsVia(command: RefusedCommand): Guess | null {
+  const { spec, args, context } = command
+  const at = args.findLastIndex((word) => ['from', 'on', 'at', 'to', 'through'].includes(word))
+  const node = args[at + 1]
+  if (at < 1 || node === undefined || optionOf(spec, 'via') === undefined || !isNodeWord(node, context)) return null
+  return withArgs(command, [...args.toSpliced(at, 2), `via=${node}`], 'the option via= names the node to ask')
+}
+
 /** Rewrites `put city=Oslo` and `put city New York`. */
 function keyAndValue(command: RefusedCommand): Guess | null {
   const { spec, args } = command
@@ -238,6 +249,15 @@ function loadAmount(command: RefusedCommand): Guess | null {
   if (command.spec.name !== 'load') return null
   const changed = command.args.map((word) => word.replace(/^\d+$/, 'clients=$&').replace(/^\d+\/s$/, 'rate=$&'))
   return withArgs(command, changed)
+}
+
+/** Rewrites `load 100`, whose number is too large for the clients. */
+function loadRate(command: RefusedCommand): Guess | null {
+  if (command.spec.name !== 'load') return null
+  return withArgs(
+    command,
+    command.args.map((word) => word.replace(/^\d+$/, 'rate=$&/s')),
+  )
 }
 
 /** Rewrites `load` and `chaos every=1s`. */

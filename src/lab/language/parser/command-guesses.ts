@@ -19,6 +19,8 @@ const VIEWING_WORDS = [
   ...['status', 'state', 'nodes', 'node', 'pod', 'server', 'at', 'inside', 'of', 'kubectl', 'docker'],
 ]
 const NODE_VIEW_ADVICE = 'to look inside a node on the full screen, press Esc, then Enter'
+const STOP_ADVICE = '"load stop" ends a load, and "kill n1" stops a node'
+const TIMEOUT_ADVICE = 'no command forces a timeout, but "transfer" makes a node start an election'
 
 export function commandGuesses(
   words: readonly string[],
@@ -36,6 +38,8 @@ export function commandGuesses(
   const wording = isSynonymHere && { message: `${context.mode.name} mode has no command "${first}"` }
   return [
     ...(asksToSeeNode(words, context) ? [{ words: ['nodes'], message: NODE_VIEW_ADVICE }] : []),
+    ...(words.join() === 'stop' ? [{ words: ['load', 'stop'], message: STOP_ADVICE }] : []),
+    ...(first === 'timeout' && isNodeWord(second, context) ? [{ words: ['transfer', second], message: TIMEOUT_ADVICE }] : []),
     ...(asksForHelp ? [{ words: ['help', first], message: 'commands take no flags here' }] : []),
     ...(isReversed ? [{ words: [second, first, ...more] }] : []),
     ...synonymGuesses(words, isCommand(first) ? 2 : 1, context).map((guess) => ({ ...wording, ...guess })),
