@@ -122,7 +122,13 @@ function repairsOf({ nodes, impairedLinks }: Scene): readonly string[] {
   ]
 }
 
+/** Whether Raft's elections keep failing although enough nodes are up and linked, as when a vote waits for a slow disk. */
+function isElectionStuck({ mode, leader, predicted, nodes }: Scene): boolean {
+  return mode === 'raft' && leader === null && predicted?.state !== 'unhealthy' && nodes.some(({ weight }) => weight === 'seek')
+}
+
 function outageTip(scene: Scene): string {
+  if (isElectionStuck(scene)) return 'no election succeeds: type "why election" · "recover" undoes everything'
   const repairs = repairsOf(scene).map((command) => `"${command}"`)
   if (repairs.length === 0) return '"recover" undoes everything'
   return `undo a fault with ${repairs.join(' or ')} · all: "recover"`

@@ -190,3 +190,13 @@ describe('advice on repairs', () => {
     expect(next).toBe(command === 'heal' ? 'heal' : null)
   })
 })
+
+it('points to "why" if elections fail although a majority is up', () => {
+  const nodes = broken.nodes.map((node): NodeScene => ({ ...node, weight: 'seek' }))
+  const tip = (state: 'degraded' | 'unhealthy'): string => {
+    const predicted = { state, uncertain: true, spare: 0, why: '' }
+    return tipText({ ...broken, nodes, leader: null, predicted, observed: { state: 'unhealthy', why: '', sinceNs: 0 } }, fresh)
+  }
+  expect(tip('degraded')).toContain('"why election"')
+  expect(tip('unhealthy')).not.toContain('why')
+})
