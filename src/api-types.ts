@@ -176,6 +176,8 @@ export interface Answer {
   readonly context?: string
   /** Details of the quorum that answered: `2 of 3, n4 for n2`. */
   readonly note?: string
+  /** Sentences that explain a surprising result to a reader. */
+  readonly advice?: readonly string[]
   /** The result of a lock or queue operation as plain data: `{ token: 1, untilMs: 5200 }`. */
   readonly facts?: Readonly<Record<string, string | number>>
   readonly node?: string

@@ -3,6 +3,7 @@
  * start with `#`, and errors go to standard error with the line number.
  */
 import { setTimeout as delay } from 'node:timers/promises'
+import { isSmallStall } from '../events/folded-stalls.ts'
 import type { Scene } from '../events/scene/scene.ts'
 import type { Answer, LabEvent } from '../lab/answer-types.ts'
 import { formatAnswerTable } from '../lab/language/answers/answer-format.ts'
@@ -14,7 +15,7 @@ import { DOUBLE_INTERRUPT_MS, isQuitCommand, normaliseInputLine } from '../tui/p
 import { exitSummaryOf, newSessionCounts } from '../tui/session/exit-summary.ts'
 import { isUsageError, type LabPort } from '../tui/session/lab-interface.ts'
 import { answerText, eventText, isBackgroundCommand, isCommandEcho } from '../tui/transcript/result-and-event-text.ts'
-import { isSmallStall } from '../tui/transcript/transcript-log.ts'
+import { TwoLeadersTip } from '../tui/transcript/two-leaders-tip.ts'
 import { messageOf } from '../util/error-message.ts'
 import { exit } from '../util/exit-code-table.ts'
 import { EnvironmentFailure } from '../util/io/environment-errors.ts'
@@ -96,6 +97,7 @@ class LineSession {
   readonly #options: LineModeOptions
   readonly #background = new Set<Promise<void>>()
   readonly stopped: Promise<'left'>
+  readonly #twoLeaders = new TwoLeadersTip()
   readonly #exitCodes: number[] = []
   readonly #tally = newSessionCounts(performance.now())
   #resolveStopped: (left: 'left') => void = () => {}
@@ -199,6 +201,8 @@ class LineSession {
     if (event.failed === true) this.#exitCodes.push(event.undecided === true ? exit.unknown : exit.failed)
     const text = isCommandEcho(event) || isSmallStall(event) ? null : eventText(event)
     if (text !== null) this.#print([text])
+    const tip = this.#twoLeaders.after(event, this.#options.lab.scene.mode)
+    if (tip !== null) this.#print([`# ${tip}`])
   }
 
   /** Records the exit code. Only the first error is printed, since later ones are its consequences. */
@@ -229,9 +233,9 @@ class LineSession {
   #printAnswer(text: string, answer: Answer): void {
     this.#tally[answer.status]++
     this.#print(answerText(text, answer).lines)
-    // The table and the note are printed as comments, so that scripts that parse answers can ignore them.
-    this.#print(formatAnswerTable(answer)?.map((row) => `# ${row}`) ?? [])
-    if (answer.note !== undefined) this.#print([`# ${printable(answer.note)}`])
+    // The table, the note and the advice are printed as comments, so that scripts that parse answers can ignore them.
+    const remarks = [formatAnswerTable(answer) ?? [], answer.note ?? [], answer.advice ?? []].flat()
+    if (remarks.length > 0) this.#print(remarks.map((remark) => `# ${printable(remark)}`))
     if (answer.status === 'ok' || !isAsserting(text)) return
     this.#exitCodes.push(answer.status === 'unknown' ? exit.unknown : exit.failed)
   }

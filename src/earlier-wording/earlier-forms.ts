@@ -5,8 +5,8 @@
 
 import { dataGuard, type Rewrite } from '../util/data-guard.ts'
 import { rewritePhrases } from '../util/phrase-rewriter.ts'
-import { withLegacyHelpLayout, withoutAdditions, withoutSettingOfCheck, withoutTimeLimitOption } from './help-layout.ts'
-import { legacyCheckOutputs, rewrapped, toLegacyLine, withLegacyThemeList, withoutTimers } from './layouts.ts'
+import { withLegacyHelpLayout, withoutAddedTopics, withoutAdditions, withoutSettingOfCheck, withoutTimeLimitOption } from './help-layout.ts'
+import { legacyCheckOutputs, rewrapped, toLegacyLine, withLegacyThemeList, withoutTermColumn, withoutTimers } from './layouts.ts'
 import { ANSWER_PHRASES, legacyWordingsOf, TRANSCRIPT_PHRASES } from './line-rules.ts'
 import { withLegacyTerms, withReportTermsOf030 } from './terms.ts'
 
@@ -27,7 +27,7 @@ export interface Output {
 
 /** Yields the forms one by one, since the first usually matches. */
 export function* earlierForms({ kind, lines: printed, data }: Output): Generator<EarlierForm> {
-  const lines = kind === 'answer' ? withoutSettingOfCheck(withoutTimeLimitOption(withoutTimers(printed))) : printed
+  const lines = kind === 'answer' ? withoutSettingOfCheck(withoutTimeLimitOption(withoutTimers(withoutAddedTopics(printed)))) : printed
   const sparingData = dataGuard(lines.join('\n'), data)
   if (kind === 'transcript') {
     yield { lines: lines.map(sparingData((row) => rewritePhrases(row, TRANSCRIPT_PHRASES))), ignoresSpacing: false }
@@ -47,6 +47,7 @@ export function* earlierForms({ kind, lines: printed, data }: Output): Generator
     withoutAdditions(lines),
     withLegacyHelpLayout(lines),
     withLegacyThemeList(lines),
+    withoutTermColumn(lines),
     ...legacyCheckOutputs(lines),
   ]
   for (const layout of new Map(layouts.map((rows) => [rows.join('\n'), rows])).values()) yield formOf(layout, false)

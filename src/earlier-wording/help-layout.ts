@@ -12,6 +12,15 @@ const TIME_LIMIT_ROW = /^ {2}for=DURATION +(?:ends th|restarts the nodes|stops (
 
 const SETTING_HEADING = 'there is also a setting with this name in'
 
+const ADDED_TOPIC = /^ {2}(?:term\(S\) +the current term of the node$|two-leaders {2})/
+
+/** Removes the rows that `help expect` and `help words` gained in version 0.8.0, with their continuation lines. */
+export function withoutAddedTopics(rows: readonly string[]): readonly string[] {
+  const at = rows.findIndex((row) => ADDED_TOPIC.test(row))
+  if (at < 0) return rows
+  return rows.toSpliced(at, /^ {3}/.test(rows[at + 1] ?? '') ? 2 : 1)
+}
+
 /** Removes the setting from the end of the page of a check. */
 export function withoutSettingOfCheck(rows: readonly string[]): readonly string[] {
   const at = rows.findIndex((row) => row.startsWith(SETTING_HEADING))

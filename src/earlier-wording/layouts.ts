@@ -29,6 +29,14 @@ export function withoutTimers(lines: readonly string[]): readonly string[] {
   return others.length === lines.length ? lines : others
 }
 
+/** In Raft mode, `nodes` had no column `term`. */
+export function withoutTermColumn(lines: readonly string[]): readonly string[] {
+  const end = /^node +state +role +term {2}(?=first )/.exec(lines[0] ?? '')?.[0].length
+  if (end === undefined) return lines
+  const width = Math.max(...lines.map((line) => /\S* {2}$/.exec(line.slice(0, end))?.[0].length ?? 0))
+  return lines.map((line) => line.slice(0, end - width) + line.slice(end))
+}
+
 export function withLegacyThemeList(lines: readonly string[]): readonly string[] {
   const withoutCommas = (list: string): string => list.replaceAll('\n  ', ' ').replace(/(?<=Themes:.*),/g, '')
   return lines

@@ -3,16 +3,27 @@
 import { REPLY_PHRASES } from '../protocol/reply-reasons.ts'
 import { type PhraseChange, rewritePhrases } from '../util/phrase-rewriter.ts'
 import phrases from './phrases.json' with { type: 'json' }
-import { withHealthReasonsOf040, withHealthReasonsOf050, withHealthReasonsOf060, withHealthTermsOf020, withLegacyTerms } from './terms.ts'
+import {
+  withHealthReasonsOf040,
+  withHealthReasonsOf050,
+  withHealthReasonsOf060,
+  withHealthReasonsOf070,
+  withHealthTermsOf020,
+  withLegacyTerms,
+} from './terms.ts'
 
 const toChange = ([today = '', before = '']: readonly string[]): PhraseChange => [today, before]
 
+/** Dynamo's event `hints-kept`, as version 0.7.0 worded it. */
+const FIRST_HINT: PhraseChange = ['keeps a copy of key {1} as a hint, until it reaches {2}', 'keeps hints for {2}, first for key {1}']
+
 /** Each table also applies to the results of those before it. */
 export const ANSWER_PHRASES: readonly PhraseChange[] = [
+  FIRST_HINT,
   ...[phrases.help, phrases.checkers, phrases.commands, phrases.drivers, phrases.modes].flat().map(toChange),
   ...REPLY_PHRASES,
 ]
-export const TRANSCRIPT_PHRASES: readonly PhraseChange[] = [...phrases.transcripts, ...phrases.modes].map(toChange)
+export const TRANSCRIPT_PHRASES: readonly PhraseChange[] = [FIRST_HINT, ...[...phrases.transcripts, ...phrases.modes].map(toChange)]
 
 /** Rewrite rules, newest change first. They are chained: each applies to the result of the previous one. */
 const WORDING_CHANGES: readonly (readonly [now: RegExp, before: string])[] = [
@@ -69,7 +80,8 @@ const CHOICES = /(?<=[aA]vailable(?: \w+)?: |one of: |these options: |one or mor
 /** Returns every earlier wording of an answer line, newest first; empty if its wording never changed. */
 export function legacyWordingsOf(line: string): readonly string[] {
   const spaced = line.replace(CHOICES, (list) => list.replaceAll(', ', ' '))
-  const reasons = [line, withHealthReasonsOf060(line)]
+  const reasons = [line, withHealthReasonsOf070(line)]
+    .flatMap((text) => [text, withHealthReasonsOf060(text)])
     .flatMap((text) => [text, ...withHealthReasonsOf050(text)])
     .flatMap((text) => [text, ...withHealthReasonsOf040(text)])
     .flatMap((text) => [text, withHealthTermsOf020(text)])

@@ -36,6 +36,16 @@ export function withHealthTermsOf020(line: string): string {
     .replace(/\bwrites should fail:/, 'writes fail:')
 }
 
+/** Version 0.7.0 called the lab's reads the test reads. */
+export function withHealthReasonsOf070(line: string): string {
+  return line
+    .replace(/(?<=no answer to )the lab's reads|the lab's reads(?= wait for)/g, 'test reads')
+    .replace(
+      /\bthe lab cannot read through ([a-z]+\d+)((?: [a-z]+\d+)*(?: and \d+ more)?)/,
+      (_, first, others) => `${first}${others} ${others === '' ? 'does' : 'do'} not answer test reads`,
+    )
+}
+
 /** Version 0.6.0 called the test reads the probe. */
 export function withHealthReasonsOf060(line: string): string {
   return line

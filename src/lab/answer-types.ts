@@ -39,6 +39,8 @@ export interface Answer {
    * is not part of the answer itself.
    */
   readonly note?: string
+  /** Lines that explain a surprising result, or say what to type instead. Like `note`, they are not part of the answer. */
+  readonly advice?: readonly string[]
   /** The client's opaque causal context for the key. A later operation can be given it with the option `context=`. */
   readonly context?: string
   /** The structured result of a mode-specific operation. */

@@ -22,3 +22,6 @@ const LEADING_ROLES: readonly string[] = ['leader', 'primary', 'controller', 'co
 export function isLeaderSubject(mode: Pick<Mode, 'topology'>, name: string): boolean {
   return name === leaderLabelsOf(mode).lead || LEADING_ROLES.includes(name)
 }
+
+/** The field `why` of the event `stepped-down`, if the leader has lost its majority. */
+export const QUORUM_LOST = 'it cannot reach a majority'

@@ -57,7 +57,8 @@ interface ViewEffect {
 }
 
 export type ViewCommandResult =
-  | { readonly ok: true; readonly lines: readonly string[] }
+  /** `advice` is shown below the lines, and labs do not compare it. */
+  | { readonly ok: true; readonly lines: readonly string[]; readonly advice?: readonly string[] }
   /** A failed command. `code` is the error code of the failed query, or null if the command does not apply now. */
   | { readonly ok: false; readonly code: string | null; readonly why: string }
 

@@ -1,4 +1,5 @@
 /** A check that failed a step of the lab is explained in the terminal, and marked on the page. */
+
 import { expect, test } from 'vitest'
 import { formatCompletion, formatWitnessEvents } from '../../src/checkers/explain/verdict-format.ts'
 import { failedCheck, failureLines } from '../../src/report/formats/reporter-phrases.ts'
@@ -7,6 +8,7 @@ import type { EventSummary, SavedResult } from '../../src/report/recording/model
 import type { CaseResult, NamedVerdict } from '../../src/report/result.ts'
 import { LabHistory } from '../checkers/transactions/lab-history.ts'
 import { checkEvents } from '../checkers/transactions/simulated-session.ts'
+import { emptyStory } from './recording/empty-summary-fixture.ts'
 
 /** Each transaction reads the key that the next one writes. */
 function writeSkewOf(count: number) {
@@ -35,7 +37,7 @@ test.each([
 ])('the step that answered "%s" was failed by the check: %s', (actual, isBlamed) => {
   const step = stepThatAnswered(actual)
   expect(failureLines(step, { reproduce: '' }).some((line) => line.includes('c0#1 before c1#1 (rw)'))).toBe(isBlamed)
-  const summary = { checks: [{ name: 'serializable', atNs: 0, ...verdict }] } as unknown as EventSummary
+  const summary: EventSummary = { ...emptyStory, checks: [{ name: 'serializable', atNs: 0, ...verdict }] }
   const [row] = collectVerdicts(summary, { cases: [step], checks: [] } as unknown as SavedResult, 100)
   expect(row?.failedStep === true).toBe(isBlamed)
 })

@@ -15,7 +15,7 @@ const EVERYDAY_WORDS = new Set(
 
 /** Words that `help` answers with a related entry, which does not define them. */
 const RELATED_WORDS = new Set(
-  'deadlock percentile read-skew write-skew snapshot-isolation spanner truetime global-clock primary-backup master-slave commit-index'.split(
+  'deadlock percentile read-skew write-skew snapshot-isolation spanner truetime global-clock primary-backup master-slave commit-index two-leaders'.split(
     ' ',
   ),
 )

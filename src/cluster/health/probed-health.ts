@@ -50,10 +50,11 @@ export function classifyNodes(view: ProbeView): ProbedHealth {
   const windowMs = answerWindowMs(members.length)
   const silenceMs = (id: EndpointId): number => nowMs - (answeredMs.get(id) ?? Number.NEGATIVE_INFINITY)
   const silent = members.filter((id) => silenceMs(id) > windowMs || view.cutOff?.includes(id))
-  if (answeredMs.size === 0) return { state: 'unhealthy', why: 'no answer to test reads yet' }
-  if (silent.length === members.length) return { state: 'unhealthy', why: `no answer to test reads in ${Math.round(windowMs / 1000)} s` }
+  if (answeredMs.size === 0) return { state: 'unhealthy', why: "no answer to the lab's reads yet" }
+  if (silent.length === members.length)
+    return { state: 'unhealthy', why: `no answer to the lab's reads in ${Math.round(windowMs / 1000)} s` }
   if (view.expectsOutage === true && members.every((id) => silenceMs(id) > EXPECTED_OUTAGE_MS))
-    return { state: 'unhealthy', why: `no answer to test reads in ${EXPECTED_OUTAGE_MS / 1000} s` }
+    return { state: 'unhealthy', why: `no answer to the lab's reads in ${EXPECTED_OUTAGE_MS / 1000} s` }
   // A proxy can lose many probes in a row to the nodes behind it, and still serve clients through those that answer.
   const isHindered = (silent.length > 0 || concern.kind === 'degraded') && view.expectsOutage !== true
   const mayServe = ({ reaches = members }: HelperView): boolean => isHindered && reaches.some((id) => !silent.includes(id))
@@ -69,13 +70,13 @@ export function classifyNodes(view: ProbeView): ProbedHealth {
   if (silent.length > 0) {
     const cause = causeOfSilence(silent, concern)
     return cause === undefined
-      ? { state: 'degraded', why: `${abbreviateIds(silent)} ${silent.length === 1 ? 'does' : 'do'} not answer test reads`, silent }
+      ? { state: 'degraded', why: `the lab cannot read through ${abbreviateIds(silent)}`, silent }
       : { state: 'degraded', why: cause }
   }
   if (concern.kind === 'degraded') return { state: 'degraded', why: concern.why }
   // While the nodes' state is unclear, as during an election, recent replies do not prove that the cluster has recovered.
   const isInDoubt = concern.kind === 'unclear' || unproven.length > 0
-  const doubt = isInDoubt ? (causeOfSilence(unproven, concern) ?? `test reads wait for ${abbreviateIds(unproven)}`) : undefined
+  const doubt = isInDoubt ? (causeOfSilence(unproven, concern) ?? `the lab's reads wait for ${abbreviateIds(unproven)}`) : undefined
   return { state: 'healthy', why: members.length === 1 ? 'the only node answers' : `all ${members.length} nodes answer`, doubt }
 }
 

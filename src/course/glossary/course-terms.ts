@@ -393,6 +393,12 @@ export const COURSE_TERMS: readonly CourseTerm[] = [
     lesson: 'election/split-vote',
   },
   {
+    word: 'two-leaders',
+    means: 'a leader that is cut off still leads its term, while the majority elects another. Only the new one can commit',
+    example: 'in Raft mode, type "reset preset=paper", then "isolate leader". By default, the old leader steps down (check-quorum)',
+    lesson: 'election/two-leaders',
+  },
+  {
     word: 'request-vote',
     means: 'the Raft paper’s name for the message with which a candidate asks for a vote',
     example: 'n2 begins term 4, and sends it to all other servers',

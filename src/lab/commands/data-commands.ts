@@ -54,8 +54,8 @@ export async function executeData(
     ...(typed !== undefined && UPDATE_COMMANDS.includes(operation.f) && { verbatim: true }),
   }
   if (result.outcome !== 'ok') return outcome
-  const siblingNote = noteOnSiblings(scope.run, command, result)
-  if (siblingNote !== null) return { ...outcome, note: outcome.note === undefined ? siblingNote : `${outcome.note}; ${siblingNote}` }
+  const advice = adviceOnSiblings(scope.run, command, result)
+  if (advice !== null) return { ...outcome, advice }
   if (command.name === 'mode-data' && command.effect === 'write') {
     // A later write of the same client to the key, such as `renew` or `unlock`, replaces the lease.
     const lease = `${clientOfCommand(scope.run, command)} ${command.key}`
@@ -69,7 +69,7 @@ export async function executeData(
   return { ...ok(), ...(result.note !== undefined && { note: result.note }) }
 }
 
-function noteOnSiblings({ splitWrites, settings }: Run, command: DataCommand, result: OperationResult): string | null {
+function adviceOnSiblings({ splitWrites, settings }: Run, command: DataCommand, result: OperationResult): readonly string[] | null {
   // If the last writer wins, no command makes siblings.
   if (command.name !== 'put' || settings.versions === 'lww') return null
   return splitWrites.record({ client: command.options.as ?? FIRST_CLIENT, key: command.key, value: command.value }, result)

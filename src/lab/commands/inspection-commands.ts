@@ -6,6 +6,7 @@ import { formatHistoryTime } from '../../checkers/explain/value-format.ts'
 import { formatVerdict, witnessTable } from '../../checkers/explain/verdict-format.ts'
 import { TRANSACTIONS } from '../../checkers/transactions/recorded/check-specs.ts'
 import { describeTimer } from '../../events/fault-timers.ts'
+import { foldStalls } from '../../events/folded-stalls.ts'
 import { isAppCopy } from '../../protocol/application/app-spec.ts'
 import { compareIds, PROBE } from '../../protocol/endpoint-ids.ts'
 import { helperKindOf } from '../../protocol/helper-process-kinds.ts'
@@ -198,7 +199,7 @@ function operations({ run }: CommandScope): string[] {
 }
 
 function events({ run }: CommandScope): string[] {
-  const withText = run.events.recent().filter((event) => event.text !== undefined)
+  const withText = foldStalls(run.events.recent().filter((event) => event.text !== undefined))
   if (withText.length === 0) return ['nothing happened yet']
   return withText.slice(-MAX_SHOWN_ROWS).map((event) => `+${formatHistoryTime(event.time)} ${event.text}`)
 }

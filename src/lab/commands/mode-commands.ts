@@ -25,8 +25,9 @@ export async function executeModeCommand(scope: CommandScope, command: ModeComma
   const cluster = clusterPortOf(scope.run)
   if (spec.kind === 'view') {
     const answer = await withoutStallReport(() => spec.run(cluster, args))
-    if (answer.ok) return wordedBy(mode, value(answer.lines.length === 0 ? null : answer.lines.join('\n')))
-    return wordedBy(mode, answer.code === null ? refused(answer.why) : fail(answer.code, answer.why))
+    if (!answer.ok) return wordedBy(mode, answer.code === null ? refused(answer.why) : fail(answer.code, answer.why))
+    const { lines, advice } = answer
+    return { ...wordedBy(mode, value(lines.length === 0 ? null : lines.join('\n'))), ...(advice !== undefined && { advice }) }
   }
   const problem = spec.validate(args, cluster)
   if (problem !== null || command.nodes === undefined) return refused(problem ?? `${spec.name} needs a process`)

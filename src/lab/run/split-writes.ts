@@ -29,8 +29,8 @@ export class SplitWrites {
     this.#plan = plan
   }
 
-  /** Records an acknowledged put. Returns a note if it replaces the client's own put on another side. */
-  record(put: Put, { node: coordinator, lineage }: Pick<OperationResult, 'node' | 'lineage'>): string | null {
+  /** Records an acknowledged put. Returns lines of advice if it replaces the client's own put on another side. */
+  record(put: Put, { node: coordinator, lineage }: Pick<OperationResult, 'node' | 'lineage'>): readonly string[] | null {
     if (coordinator === undefined || lineage?.made === undefined) return null
     const earlier = this.#latest.get(put.key)
     const unreached = this.#plan.nodes.filter((id) => id !== coordinator && !this.#plan.isLinked(coordinator, id))
@@ -38,15 +38,15 @@ export class SplitWrites {
     else this.#latest.set(put.key, { ...put, version: lineage.made, coordinator, unreached })
     if (earlier?.client !== put.client || earlier.value === put.value || !lineage.over?.includes(earlier.version)) return null
     const isOtherSide = earlier.unreached.includes(coordinator) && unreached.includes(earlier.coordinator)
-    return isOtherSide ? this.#noteOn(earlier) : null
+    return isOtherSide ? this.#adviceOn(earlier) : null
   }
 
   /** Suggests the replaced value again, because a second copy of the new value would be read as one value. */
-  #noteOn({ client, key, value, coordinator }: SplitPut): string {
+  #adviceOn({ client, key, value, coordinator }: SplitPut): readonly string[] {
     const other = OTHER_CLIENTS.find((id) => id !== client && this.#plan.isLinked(id, coordinator))
     const writer = other === undefined ? `as=${client} blind` : `as=${other}`
     const command = `put ${shortWord(key, 'KEY')} ${shortWord(value, 'VALUE')} ${writer} via=${coordinator}`
-    return `no siblings: ${client} sent the context of its put on the other side, so this put replaces it. To get siblings: ${command}`
+    return [`No siblings: ${client} sent the context of its put on the other side, so this put replaces it.`, `To get siblings: ${command}`]
   }
 }
 

@@ -1,12 +1,13 @@
 /** Compares a command's answer with the lines below it in a lab file, and says what the comparison means for the lab. */
 
 import type { LabWarning } from '../../report/warning.ts'
+import { rephraseForDisplay } from '../../util/answer-phrases.ts'
 import { quotedStringsIn } from '../../util/quoted-text.ts'
 import type { Answer } from '../answer-types.ts'
 import { report } from '../commands/command-outcome.ts'
 import { executeHelp } from '../commands/session-commands.ts'
 import type { LabPort } from '../lab-interface.ts'
-import { formatAnswer, rephraseForDisplay } from '../language/answers/answer-format.ts'
+import { formatAnswer } from '../language/answers/answer-format.ts'
 import { expectedLinesOf, matchAnswer, matchesEarlierWording, type PrintedAnswer } from '../language/answers/answer-matching.ts'
 import { alternativesOf, isAnyLines } from '../language/answers/expected-line.ts'
 import type { ParsedCommand } from '../language/command-ast.ts'
@@ -39,8 +40,9 @@ export async function compareAnswer(lab: LabPort, step: LabStep, answer: Answer)
     return { ...printed, outcome: 'mismatch', why: `expected ${expected[0]}, got ${first}` }
   const match = matchAnswer(expected, printed)
   if (match.ok) return { ...printed, outcome: 'match', warning: warningOf(step, answer) }
-  if (await matchesEarlierWording(expected, earlierPageOf(lab, command) ?? printed, typedData(lab)))
-    return { ...printed, outcome: 'earlier-wording', warning: warningOf(step, answer) }
+  for (const page of [earlierPageOf(lab, command), printed])
+    if (page !== null && (await matchesEarlierWording(expected, page, typedData(lab))))
+      return { ...printed, outcome: 'earlier-wording', warning: warningOf(step, answer) }
   const why = `expected ${match.expected}, got ${match.actual}`
   const forgotten = expected.find((line) => looksLikeCommand(lab, line, printed))
   if (forgotten !== undefined)

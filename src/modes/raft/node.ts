@@ -2,6 +2,7 @@
 
 import type { ShardOwnerFactory } from '../../models/composite-store.ts'
 import { assert, unreachable } from '../../protocol/assert.ts'
+import { QUORUM_LOST } from '../../protocol/leader-labels.ts'
 import type { Control, EndpointId, Input, InspectQuery, Machine, MachineTimer, Output, StepInput } from '../../protocol/machine.ts'
 import type { NodeMachineOptions } from '../../protocol/mode.ts'
 import type { NodeProgress } from '../../protocol/node-progress.ts'
@@ -211,7 +212,7 @@ export class RaftNode implements Machine {
     if (leadership === null) return
     if (raft.nowUs >= checkQuorumDeadlineUs(raft)) {
       reached(situations.quorumLost)
-      becomeFollower(raft, raft.term, null, 'it cannot reach a majority')
+      becomeFollower(raft, raft.term, null, QUORUM_LOST)
       return
     }
     if (raft.nowUs < leadership.nextHeartbeatUs) {

@@ -1,6 +1,7 @@
 /** Summarises `events.jsonl` in bounded memory: everything that a report shows except the messages. */
 
 import type { EventOf, KnownEvent, LabEvent } from '../../events/event-types.ts'
+import { isSmallStall, mergeStalls } from '../../events/folded-stalls.ts'
 import { withoutStartup } from '../../events/health-intervals.ts'
 import type { SceneFaultMark } from '../../events/scene/scene.ts'
 import { DEFAULT_LEADER_LABELS } from '../../protocol/leader-labels.ts'
@@ -45,6 +46,8 @@ export class EventSummariser {
   #started: EventOf<'started'> | null = null
   #shortfall: EventSummary['shortfall'] = null
   #live: EventSummary['live'] = { verdicts: [], invariants: [] }
+  /** One event that stands for all small stalls. */
+  #smallStalls: LabEvent | null = null
   #faults = 0
   #lastNs = 0
 
@@ -65,6 +68,7 @@ export class EventSummariser {
   onEvent(event: LabEvent): void {
     const { time: atNs, type, name, verdict } = event
     this.#lastNs = Math.max(this.#lastNs, atNs)
+    if (isSmallStall(event)) this.#smallStalls = this.#smallStalls === null ? event : mergeStalls(this.#smallStalls, event)
     const told = logEventOf(event)
     if (told !== null) this.#listOf(type).push(told)
     if (type === 'check' && typeof name === 'string' && isVerdict(verdict)) this.#checks.push({ ...verdict, atNs, name })
@@ -75,6 +79,8 @@ export class EventSummariser {
     const { typed, others } = this.#commands
     const told = [this.#logEvents, ...Object.values(this.#priorityEvents)]
     const { mode = '', source, nodes = 0, ids, seed = null, bug = 'none', settings = {}, tolerates = null, led } = this.#started ?? {}
+    const { time: atNs = 0, text } = this.#smallStalls ?? {}
+    const stalls: LogEvent[] = text === undefined ? [] : [{ atNs, type: 'stall', text, node: null }]
     const { timing, serverVersion } = this.#started ?? {}
     const changes = [this.#lanes, this.#leaders, this.#observed, this.#predicted]
     return {
@@ -98,7 +104,7 @@ export class EventSummariser {
       marks: this.#marks.all,
       marksLeft: this.#marks.left,
       faults: this.#faults,
-      told: mergeByTime(...told.map(({ all }) => all)),
+      told: mergeByTime(...told.map(({ all }) => all), stalls),
       toldLeft: totalDropped(told),
       commands: mergeByTime(typed.all, others.all).map(({ line }) => line),
       commandsLeft: totalDropped([typed, others]),
@@ -203,8 +209,8 @@ export class EventSummariser {
 
 export function logEventOf(event: LabEvent): LogEvent | null {
   const { time: atNs, type, text } = event
-  // Commands are collected separately.
-  if (text === undefined || type === 'command') return null
+  // Commands and small stalls are collected separately.
+  if (text === undefined || type === 'command' || isSmallStall(event)) return null
   if (type === 'broken') return { atNs, type, text, node: null, broken: event as EventOf<'broken'> }
   const stderr = asArray(asJsonObject(event.event)?.stderr).flatMap((line) => asString(line) ?? [])
   return { atNs, type, text, node: asString(event.node), ...(stderr.length > 0 && { stderr }) }

@@ -14,6 +14,7 @@ import { statusOfCheck, unexplainedIncidents } from '../../report/exit-codes.ts'
 import { eventLines, failedCommand, formatCheckVerdict, formatReportDuration, stallLines } from '../../report/formats/reporter-phrases.ts'
 import { parseHistoryEvent } from '../../report/recording/operation-pairing.ts'
 import type { CaseResult } from '../../report/result.ts'
+import { shownAnswer } from '../../util/answer-phrases.ts'
 import { commandHint } from '../../util/io/command-hint.ts'
 import { asJsonObject } from '../../util/io/json-lines.ts'
 import { printable } from '../../util/text-width.ts'
@@ -148,7 +149,7 @@ function explainRows(result: CaseResult, columns: number, style: Style): readonl
     [],
     ...(command === null
       ? []
-      : [...label('command', command.command), ...label('expected', command.expected ?? 'ok'), ...label('actual', command.actual)]),
+      : [...label('command', command.command), ...label('expected', command.expected ?? 'ok'), ...label('actual', shownAnswer(command))]),
     ...(witness.length === 0 ? [] : [[span('  the operations that show it', 'dim')], ...indentedRows(witness, columns)]),
     ...(events.length === 0 ? [] : [[span('  the last events', 'dim')], ...indentedRows(events, columns)]),
     ...stallLines(result.stalls).map((line): StyledRow => [span(`  ${line}`, 'warn')]),

@@ -1,9 +1,11 @@
 /** Rebuilds the transcript at one moment of a recorded run: commands, the results received by then, and events. */
+
 import type { LabEvent } from '../../events/event-types.ts'
+import { isSmallStall } from '../../events/folded-stalls.ts'
 import type { CommandScene, Scene } from '../../events/scene/scene.ts'
 import { mergeEvent } from '../transcript/event-merging.ts'
 import type { TranscriptItem } from '../transcript/transcript-items.ts'
-import { isAnswer, isSmallStall } from '../transcript/transcript-log.ts'
+import { isAnswer } from '../transcript/transcript-log.ts'
 
 /** The command authors whose commands are shown: the user and lab files. Random chaos commands already appear as fault events. */
 const SHOWN_AUTHORS: readonly string[] = ['person', 'lab']

@@ -1,4 +1,5 @@
 /** Controls the full-screen lab. Commands never block the prompt. Keys repaint at once, while cluster updates are throttled. */
+
 import type { Scene } from '../../events/scene/scene.ts'
 import type { Answer, LabEvent } from '../../lab/answer-types.ts'
 import { SIGNAL_EXIT_CODES } from '../../util/exit-code-table.ts'
@@ -16,6 +17,7 @@ import { isPrediction, PredictionWatch } from '../transcript/prediction-watch.ts
 import type { CommandItem, TranscriptItem } from '../transcript/transcript-items.ts'
 import { TranscriptLog } from '../transcript/transcript-log.ts'
 import { anchoredScrollOffset } from '../transcript/transcript-rows.ts'
+import { TwoLeadersTip } from '../transcript/two-leaders-tip.ts'
 import { menuOf } from '../views/lesson-menu-view.ts'
 import { buildFrame, isLongAnswer, layoutOf, promptSuggestion, type ScreenFrame, type ScreenModel, scrollContext } from './frame-builder.ts'
 import type { ScreenLayout } from './layout.ts'
@@ -51,6 +53,7 @@ export class LabScreen extends ScreenHost {
   readonly #terminal: Terminal
   readonly #options: LabScreenOptions & ScreenHostOptions
   readonly #transcript = new TranscriptLog(({ status }) => this.counts[status]++)
+  readonly #twoLeaders = new TwoLeadersTip()
   readonly #predictions = new PredictionWatch()
   readonly #pending: PendingCommands
   readonly #tour = new TourTracker()
@@ -331,6 +334,8 @@ export class LabScreen extends ScreenHost {
     const disagreement = this.#predictions.poll(this.#lab.scene)
     if (disagreement !== null) shown.push(disagreement)
     for (const each of shown) if (this.#transcript.addEvent(each, this.#options.now())) this.scheduleDraw()
+    const tip = this.#twoLeaders.after(event, this.#lab.scene.mode)
+    if (tip !== null) this.#transcript.note(tip)
   }
 
   #showHint(hint: PromptHint): void {

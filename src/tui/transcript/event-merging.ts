@@ -1,7 +1,9 @@
 /** Merges identical events from several nodes into one transcript line, e.g. when every peer reports the same node as down. */
+import { isBusyReport, mergeStalls } from '../../events/folded-stalls.ts'
 import type { LabEvent } from '../../lab/answer-types.ts'
+import { commandNameOfLine } from '../../lab/language/command-classification.ts'
 import { compareIds } from '../../protocol/endpoint-ids.ts'
-import type { EventItem, TranscriptItem } from './transcript-items.ts'
+import { type EventItem, isQueuedCommand, type TranscriptItem } from './transcript-items.ts'
 
 /** An identical event is merged into an existing line only if it comes within this time of that line's first event. */
 const MERGE_WINDOW_NS = 3e9
@@ -11,10 +13,15 @@ const MAX_NAMED = 6
 
 /** Merges `event` into an earlier transcript entry. Returns that entry's index and new value, or null if the event needs its own line. */
 export function mergeEvent(items: readonly TranscriptItem[], event: LabEvent): { readonly at: number; readonly item: EventItem } | null {
+  const last = items.at(-1)
+  if (last?.type === 'event' && isBusyReport(last.event) && isBusyReport(event))
+    return { at: items.length - 1, item: { ...last, event: mergeStalls(last.event, event) } }
   const report = parseNodeReport(event)
   if (report === null) return null
   for (let at = items.length - 1; at >= Math.max(0, items.length - MAX_LOOK_BACK); at--) {
     const item = items[at]
+    // A new cluster counts its time from zero again. Merging across it would show two leaders of one term.
+    if (item?.type === 'command' && !isQueuedCommand(item) && ['reset', 'play'].includes(commandNameOfLine(item.line))) break
     if (item?.type !== 'event' || event.time - item.event.time > MERGE_WINDOW_NS) continue
     const first = parseNodeReport(item.event)
     if (first === null || first.words !== report.words || first.node === report.node || item.others.includes(report.node)) continue

@@ -1,4 +1,5 @@
 /** Accumulates the transcript from the user's commands and the lab's events. */
+import { isSmallStall } from '../../events/folded-stalls.ts'
 import type { Answer, LabEvent } from '../../lab/answer-types.ts'
 import { isBookkeeping } from '../../lab/language/command-classification.ts'
 import { tryParse } from '../../lab/language/parser/parse-errors.ts'
@@ -12,9 +13,6 @@ import { type CommandItem, isQueuedCommand, type TranscriptItem } from './transc
 
 /** Maximum number of transcript entries. Older ones are dropped; `events.jsonl` keeps everything. */
 export const MAX_TRANSCRIPT_ITEMS = 2000
-
-/** Stalls that took less lab time than this are left out of the transcript: they are normal on a busy machine and explain nothing. */
-const MIN_STALL_MS = 1000
 
 /** An answer is repeated at the bottom if this many entries follow its command, which may then have left a small screen. */
 const MIN_ENTRIES_TO_REPEAT = 3
@@ -162,10 +160,6 @@ function isSameCommand(typed: string, reported: string): boolean {
   if (!typed.includes(reported)) return false
   const line = tryParse(() => tokenize(typed))
   return line.ok && commandText(typed, line.value.tokens) === reported
-}
-
-export function isSmallStall({ type, ms, labMs = ms, stopped }: LabEvent): boolean {
-  return type === 'stall' && stopped !== true && typeof labMs === 'number' && labMs < MIN_STALL_MS
 }
 
 export function isAnswer(value: unknown): value is Answer {

@@ -164,7 +164,7 @@ export function itemRows(item: TranscriptItem, nowMs: number, columns: number, s
 function renderItem(item: TranscriptItem, nowMs: number, columns: number, style: Style): readonly StyledRow[] {
   switch (item.type) {
     case 'command':
-      return commandRows(item, nowMs, columns, style)
+      return [...commandRows(item, nowMs, columns, style), ...adviceRows(item, columns)]
     case 'event':
       return eventRows(item, columns, style)
     case 'note':
@@ -202,6 +202,11 @@ function commandRows(item: CommandItem, nowMs: number, columns: number, style: S
       ]
   }
   return limitRows([[...head, ...tail], ...below(lines, tone)])
+}
+
+function adviceRows({ outcome }: CommandItem, columns: number): readonly StyledRow[] {
+  const advice = outcome?.type === 'answer' ? (outcome.answer.advice ?? []) : []
+  return wrapToRows(advice, columns - 2, 'accent').map((row) => [span('  '), ...row])
 }
 
 /** Shows a progress bar if the command's duration is known, or else the elapsed time. */

@@ -1,6 +1,8 @@
 /** The events view: a filterable list of the run's events, newest at the bottom. */
+
 import { stampOf } from '../../events/causality/stamped-events.ts'
 import type { LabEvent } from '../../events/event-types.ts'
+import { foldStalls } from '../../events/folded-stalls.ts'
 import { eventNameOf } from '../../protocol/logical-timestamps.ts'
 import { printable, wrapLine } from '../../util/text-width.ts'
 import { fitColumn } from '../draw/cell-rows.ts'
@@ -28,9 +30,10 @@ function sheet({ scene, state, area, style, need }: SheetRequest): Sheet {
   const showsKind = area.columns >= KIND_FROM_COLUMNS
   const indent = TIME_CELLS + 1 + (showsKind ? KIND_CELLS + 1 : 0)
   const rows: StyledRow[] = []
-  for (let i = scene.events.length - 1; i >= 0 && rows.length < need; i--) {
-    const event = scene.events[i]
-    if (event === undefined || event.text === undefined || matches?.([], `${event.type} ${event.text}`) === false) continue
+  const events = foldStalls(scene.events.filter(({ type, text }) => matches?.([], `${type} ${text}`) !== false))
+  for (let i = events.length - 1; i >= 0 && rows.length < need; i--) {
+    const event = events[i]
+    if (event?.text === undefined) continue
     const stampText = stampOf(event)
     // The event's name, such as `n1:42`. Users pass it to the `before` command to compare two events.
     const name = stampText === null ? '' : `  ${eventNameOf(stampText)}`

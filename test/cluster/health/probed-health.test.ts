@@ -93,7 +93,7 @@ describe('observed health', () => {
     const concern = { kind: 'none', settling: 'n1 has just become leader' } as const
     const view = { nowMs: 10_000, helpers: [], members, answeredMs, concern, previous: 'degraded' } as const
     expect(classifyHealth({ ...view, unproven: ['n3'] })).toEqual({ state: 'degraded', why: 'n1 has just become leader' })
-    expect(classifyHealth({ ...view, unproven: ['n3'], concern: { kind: 'none' } }).why).toBe('test reads wait for n3')
+    expect(classifyHealth({ ...view, unproven: ['n3'], concern: { kind: 'none' } }).why).toBe("the lab's reads wait for n3")
     expect(classifyHealth({ ...view, unproven: [] }).state).toBe('healthy')
     // Every command makes the probe query all nodes again, so a pending answer alone must not degrade a healthy cluster.
     expect(classifyHealth({ ...view, unproven: ['n3'], previous: 'healthy' }).state).toBe('healthy')
@@ -104,14 +104,14 @@ describe('observed health', () => {
     const view = { nowMs: 10_000, helpers: [], members: hundred, concern: { kind: 'none' }, previous: 'healthy' } as const
     const of = (ageMs: number) => new Map(hundred.map((id) => [id, 10_000 - ageMs]))
     expect(classifyHealth({ ...view, answeredMs: of(4_500) }).state).toBe('healthy')
-    expect(classifyHealth({ ...view, answeredMs: of(5_500) })).toEqual({ state: 'unhealthy', why: 'no answer to test reads in 5 s' })
+    expect(classifyHealth({ ...view, answeredMs: of(5_500) })).toEqual({ state: 'unhealthy', why: "no answer to the lab's reads in 5 s" })
   })
 
   test('degraded when some nodes do not answer, and names them', () => {
     const answeredMs = answered({ n1: 0, n2: 0, n3: 2_001, n4: 0 })
     expect(classifyHealth({ nowMs: 10_000, helpers: [], members, answeredMs, concern: { kind: 'none' }, previous: 'healthy' })).toEqual({
       state: 'degraded',
-      why: 'n3 n5 do not answer test reads',
+      why: 'the lab cannot read through n3 n5',
     })
   })
 
@@ -120,7 +120,7 @@ describe('observed health', () => {
     const why = (concern: HealthConcern): string =>
       classifyHealth({ nowMs: 10_000, helpers: [], members, answeredMs, concern, previous: 'healthy' }).why
     expect(why({ kind: 'degraded', why: 'leader does not hear n1', nodes: ['n1'] })).toBe('leader does not hear n1')
-    expect(why({ kind: 'degraded', why: 'leader does not hear n2 n3', nodes: ['n2', 'n3'] })).toBe('n2 n3 do not answer test reads')
+    expect(why({ kind: 'degraded', why: 'leader does not hear n2 n3', nodes: ['n2', 'n3'] })).toBe('the lab cannot read through n2 n3')
     expect(why({ kind: 'unclear', why: 'there is no leader now' })).toBe('there is no leader now')
     expect(why({ kind: 'none', settling: 'n2 has just become leader' })).toBe('n2 has just become leader')
   })

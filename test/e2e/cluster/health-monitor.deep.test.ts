@@ -175,7 +175,7 @@ test('a joining node is probed and its initial silence ignored; a node that left
   await until('n4 is asked', () => cluster.asked.some(({ node }) => node === 'n4'))
   expect(health.observed).toMatchObject({ state: 'healthy' })
   cluster.silent.add('n4')
-  await until('n4 is missed', () => health.observed.why === 'n4 does not answer test reads')
+  await until('n4 is missed', () => health.observed.why === 'the lab cannot read through n4')
   cluster.ids = ['n1', 'n2', 'n3']
   await until('healthy without it', () => health.healthy)
   const before = cluster.asked.length

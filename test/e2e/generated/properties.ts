@@ -95,7 +95,7 @@ function badge(run: LabRun): string[] {
   const isProbeOutOfReach = status.actual.includes('which answers the probe') && 2 * (gets + puts) < lines.gets.length + lines.puts.length
   // A protocol's probe asks for one key, and served clients cannot raise the health.
   const isProbeSilent =
-    !isAskedByNode(plan.mode) && /no answer to (?:the probe|test reads) in/.test(status.actual) && gets < lines.gets.length
+    !isAskedByNode(plan.mode) && /no answer to (?:the probe|the lab's reads) in/.test(status.actual) && gets < lines.gets.length
   const wasOutage = namesFailedWrites(status) && followsOutage(run)
   const agrees: Record<string, boolean> = {
     healthy: servesAll,

@@ -9,7 +9,7 @@ function setUp() {
   const plan = new NetworkPlan()
   for (const id of [...LEFT, ...RIGHT, 'c0', 'c1']) plan.addEndpoint(id)
   const writes = new SplitWrites(plan)
-  const put = (value: string, node: string, over: readonly string[] = [], client = 'c0'): string | null =>
+  const put = (value: string, node: string, over: readonly string[] = [], client = 'c0'): readonly string[] | null =>
     writes.record({ client, key: 'trip', value }, { node, lineage: { made: value, over } })
   return { plan, put }
 }
@@ -18,7 +18,7 @@ test('the second put of one client names another client that reaches the first s
   const { plan, put } = setUp()
   plan.partition([LEFT, [...RIGHT, 'c1']])
   expect(put('New York', 'n1')).toBeNull()
-  expect(put('Oslo', 'n3', ['New York'])).toMatch(/^no siblings: c0 .*: put trip "New York" as=c2 via=n1$/)
+  expect(put('Oslo', 'n3', ['New York'])?.at(-1)).toMatch(/: put trip "New York" as=c2 via=n1$/)
 })
 
 test.each([

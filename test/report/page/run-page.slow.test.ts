@@ -116,7 +116,7 @@ describe('incomplete runs', () => {
     const text = await renderPageWithinLimit(killed)
     expect(() => parsed(text)).not.toThrow()
     for (const words of [
-      'the run had not ended, or was killed',
+      'run that stopped without a result',
       'splitbrain --mode raft --nodes 3 --seed 7',
       'ok stored',
       '1 line of its files was torn',
@@ -172,13 +172,4 @@ describe('page size limit', () => {
   it('a page that cannot shrink below the limit states its size', async () => {
     expect(await renderPageWithinLimit(folder, 5_000)).toMatch(/This page has 0\.\d MB, which is over the size limit/)
   })
-})
-
-it('a page rendered during a session leads with the checks made so far', async () => {
-  const verdict = { verdict: 'valid', why: '2 writes, all there', witness: [], operations: 2, open: 0 }
-  const checked = { time: 1e9, type: 'check', name: 'nothing-lost', verdict }
-  expect(await renderPageWithinLimit(runFolder({ events: [started(), checked] }))).toContain(
-    'session still running at the time of this report, every check passed',
-  )
-  expect(await renderPageWithinLimit(runFolder({ events: [started()] }))).toContain('no result: the run had not ended, or was killed')
 })

@@ -21,6 +21,7 @@ export const emptyStory: EventSummary = {
   blocksLeft: 0,
   checks: [],
   checksLeft: 0,
+  live: { verdicts: [], invariants: [] },
   drawn: false,
   lastNs: 0,
 }

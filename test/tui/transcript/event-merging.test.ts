@@ -43,3 +43,11 @@ describe('the same event from several nodes at about the same time', () => {
     expect(told([says('n1', DOWN), { ...says('n2', DOWN), text: `somebody ${DOWN}` }])).toHaveLength(2)
   })
 })
+
+it('does not merge the leaders of two clusters', () => {
+  const elected = (node: string) => ({ time: 5e8, type: 'node', node, text: `${node} became leader, term 1` })
+  const first = { type: 'event', event: elected('n3'), others: [] } as const
+  const command = (line: string) => ({ type: 'command', line, sinceMs: 0, outcome: null }) as const
+  expect(mergeEvent([first, command('get a')], elected('n4'))).not.toBeNull()
+  expect(mergeEvent([first, command('reset nodes=5')], elected('n4'))).toBeNull()
+})

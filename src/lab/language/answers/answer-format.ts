@@ -1,5 +1,6 @@
 /** Formats a command's answer as the lines that are printed and that lab files match against. */
 import { alignColumns } from '../../../util/aligned-columns.ts'
+import { rephraseForDisplay } from '../../../util/answer-phrases.ts'
 import { escapeControls } from '../../../util/control-characters.ts'
 import { showRead, showValue } from '../../../util/quoted-text.ts'
 import { formatDuration } from '../../../util/units.ts'
@@ -25,14 +26,6 @@ export function formatAnswer(answer: Answer, command: string, timeoutMs = 3000):
     case 'refused':
       return [`refused: ${stripControls(answer.text ?? 'not possible in the current state')}`]
   }
-}
-
-/**
- * Rewords two error codes for display: users misread `fail expected:` as "a failure was expected", and `fail failed:` repeats itself.
- * Scripts still get the original.
- */
-export function rephraseForDisplay(line: string): string {
-  return line.replace(/^(fail|unknown) expected: /, '$1: expected ').replace(/^fail failed: /, 'fail: ')
 }
 
 /**

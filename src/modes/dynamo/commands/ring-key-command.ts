@@ -1,4 +1,6 @@
 /** The `ring KEY` command: shows a key's position, its replicas and fallback nodes, and the versions that each of them holds. */
+
+import { explainActorAlias } from '../../../protocol/actor-aliases.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { ClusterInspector, NodeView, ViewCommandResult } from '../../../protocol/mode.ts'
 import { formatRingPosition, RING_SIZE, ringPositionOf } from '../../shared/ring-hash.ts'
@@ -21,8 +23,10 @@ export async function showKeyPlacement(port: ClusterInspector, key: string): Pro
   const position = ringPositionOf(key)
   const place = `lies at ${formatRingPosition(position)}, ${formatPercent(position / RING_SIZE)} around the ring, in partition ${ring.nameOf(partition)}`
   const rows = [...rolesOf(ring, partition, fallbacks, copies)].flatMap(([id, role]) => rowsOf(id, role, copies.get(id), nodes))
+  const alias = explainActorAlias([...copies.values()].flatMap(({ versions }) => versions.slice(-MAX_VERSIONS)))
   return {
     ok: true,
+    ...(alias !== null && { advice: [alias] }),
     lines: [
       ...wrapText(`${sanitizeForDisplay(key, 24)} ${place}`),
       ...wrapText(formatPreferenceList(ring, partition, fallbacks)),

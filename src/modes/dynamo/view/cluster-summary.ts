@@ -126,17 +126,28 @@ function worstPartitionFact(nodes: readonly NodeView[], statuses: readonly Dynam
   const stopped = nodes.filter(({ state }) => state !== 'live').map(({ id }) => id)
   // Check each distinct view only once, since most nodes have the same ring and consider the same peers down.
   const distinctViews = new Map(statuses.map((status) => [`${status.mapDigest} ${unreachedBy(status).sort().join()}`, status]))
-  let [minReached, all] = [Number.POSITIVE_INFINITY, 0]
+  let worst = { reached: Number.POSITIVE_INFINITY, all: 0, by: '', isOfAllKeys: true, isOnlyStopped: true }
   for (const status of distinctViews.values()) {
     const unavailable = new Set([...unreachedBy(status), ...stopped])
-    for (const { replicas } of cachedRingViewOf(status.history, settings).groups) {
-      const reached = replicas.filter((replica) => !unavailable.has(replica)).length
-      if (reached < minReached) [minReached, all] = [reached, replicas.length]
+    const { groups } = cachedRingViewOf(status.history, settings)
+    const counts = groups.map(({ replicas }) => replicas.filter((replica) => !unavailable.has(replica)).length)
+    const reached = counts.reduce((least, count) => Math.min(least, count), worst.reached)
+    if (reached === worst.reached) continue
+    const { replicas = [] } = groups[counts.indexOf(reached)] ?? {}
+    worst = {
+      reached,
+      all: replicas.length,
+      by: status.id,
+      isOfAllKeys: counts.every((count) => count === reached),
+      isOnlyStopped: replicas.filter((replica) => !stopped.includes(replica)).length === reached,
     }
   }
-  const fact = { name: 'worst', value: `key range ${minReached}/${all} replicas` }
-  if (minReached >= all) return { ...fact, phrase: `${plural(all, 'replica')} for each key` }
-  return { ...fact, phrase: `${minReached === 0 ? '' : 'only '}${minReached} of ${all} replicas reachable`, warn: true }
+  const { reached, all, by, isOfAllKeys, isOnlyStopped } = worst
+  const fact = { name: 'worst', value: `key range ${reached}/${all} replicas` }
+  if (reached >= all) return { ...fact, phrase: `${plural(all, 'replica')} for each key` }
+  const share = `${reached} of ${all} replicas`
+  if (isOnlyStopped) return { ...fact, phrase: isOfAllKeys ? `${share} up` : `some keys have ${share} up`, warn: true }
+  return { ...fact, phrase: `${by} reaches ${share}${isOfAllKeys ? '' : ' of some keys'}`, warn: true }
 }
 
 function unreachedBy({ down, indirect = [], members }: DynamoStatus): EndpointId[] {

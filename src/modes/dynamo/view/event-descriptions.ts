@@ -19,7 +19,7 @@ const FORMATTERS: Readonly<Record<string, (node: EndpointId, event: MachineEvent
     `${node} handed key range ${partition} over and dropped ${plural(Number(keys), 'copy', 'copies')}`,
   sync: (node, { peer, partition, cause, moved, whole }) =>
     `${node} and ${peer} exchanged ${plural(Number(moved), 'copy', 'copies')} of ${partition}${cause === 'transfer' ? ', which moves' : ''}${whole === true ? '' : ', and more remain'}`,
-  'hints-kept': (node, { home, key }) => `${node} keeps hints for ${home}, first for key ${formatKey(key)}`,
+  'hints-kept': (node, { home, key }) => `${node} keeps a copy of key ${formatKey(key)} as a hint, until it reaches ${home}`,
   'hints-delivered': (node, { home, count }) => `${node} delivered ${plural(Number(count), 'hint', 'hints')} for ${home}: none is left`,
   healed: (node, { key, cause, nth }) =>
     `${node} got key ${formatKey(key)} ${CAUSE_LABELS[String(cause)] ?? String(cause)}${Number(nth) >= 10 ? `, repair number ${nth}` : ''}`,

@@ -93,6 +93,7 @@ export const raftSubjects: readonly SubjectSpec[] = [
     ...nodeSubject('role', 'follower, pre-candidate, candidate, leader, learner, or outsider (not a member)', displayRoleOf),
     values: ['follower', 'pre-candidate', 'candidate', 'leader', 'learner', 'outsider'],
   },
+  nodeSubject('term', 'the current term of the node', (status) => status.term),
   nodeSubject('first', 'the index of the first entry in the log; earlier entries are in a snapshot', (status) => status.first),
   nodeSubject('last', 'the index of the last entry', (status) => status.last),
   nodeSubject('commit', 'the commit index', (status) => status.commit),

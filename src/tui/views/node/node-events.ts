@@ -1,5 +1,7 @@
 /** The last events of one node: what it reported, what others reported about it, and the faults and repairs that concern it. */
+
 import type { LabEvent } from '../../../events/event-types.ts'
+import { foldStalls } from '../../../events/folded-stalls.ts'
 import type { Scene } from '../../../events/scene/scene.ts'
 import type { Area } from '../../screen/types.ts'
 import { type Style, type StyledRow, span } from '../../style/styled-text.ts'
@@ -18,7 +20,7 @@ export function lastEventsOf(id: string, { events, marks, nodes }: EventScene, m
     const isForAll = type === 'undone' && !nodes.some((each) => mentions(text, each.id))
     return (node === id || isForAll || mentions(text, id)) && matches?.([], text) !== false
   }
-  const reported = events.filter((event) => !OMITTED_TYPES.includes(event.type) && concerns(event))
+  const reported = foldStalls(events.filter((event) => !OMITTED_TYPES.includes(event.type) && concerns(event)))
   const faults = marks.map(({ atNs, beganNs = atNs, kind, text }): LabEvent => ({ time: beganNs, type: kind, text })).filter(concerns)
   return [...faults.slice(-limit), ...reported.slice(-limit)].sort((a, b) => a.time - b.time).slice(-limit)
 }

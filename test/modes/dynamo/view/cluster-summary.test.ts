@@ -226,10 +226,15 @@ describe('cluster health summary', () => {
     const worst = () => summarizeDynamoCluster(cluster.nodes(), cluster.settings).facts?.[0]
     expect(worst()).toEqual({ name: 'worst', value: 'key range 3/3 replicas', phrase: '3 replicas for each key' })
     cluster.node('n3').state = 'dead'
-    expect(worst()).toEqual({ name: 'worst', value: 'key range 2/3 replicas', phrase: 'only 2 of 3 replicas reachable', warn: true })
+    expect(worst()).toEqual({ name: 'worst', value: 'key range 2/3 replicas', phrase: 'some keys have 2 of 3 replicas up', warn: true })
     cluster.node('n3').state = 'live'
     for (const id of ['n1', 'n2']) cluster.node(id).down = ['n3', 'n4', 'n5']
-    expect(worst()).toEqual({ name: 'worst', value: 'key range 0/3 replicas', phrase: '0 of 3 replicas reachable', warn: true })
+    expect(worst()).toEqual({
+      name: 'worst',
+      value: 'key range 0/3 replicas',
+      phrase: expect.stringMatching(/^n[12] reaches 0 of 3 replicas of some keys$/),
+      warn: true,
+    })
     for (const node of cluster.all) node.state = 'dead'
     expect(worst()).toEqual({ name: 'hints', value: '0', phrase: '' })
   })
@@ -278,7 +283,7 @@ describe('event descriptions', () => {
     cluster.wait(600)
     const lines = cluster.events.map(({ node, ...event }) => words(node, event))
     expect(lines).toContain('n1 marked n2 as down: no answer')
-    expect(lines).toContain(`${other} keeps hints for n2, first for key ${key}`)
+    expect(lines).toContain(`${other} keeps a copy of key ${key} as a hint, until it reaches n2`)
     expect(lines).toContain('n1 marked n2 as up again: it answered')
     expect(lines).toContain(`${other} delivered 1 hint for n2: none is left`)
     expect(lines).toContain(`n2 got key ${key} from a hint`)

@@ -1,5 +1,7 @@
 /** The versions of the newest key on each node that has one or should have one, with their clocks or timestamps. */
+
 import type { JSX } from 'preact'
+import { explainActorAlias } from '../../../../protocol/actor-aliases.ts'
 import type { StoredVersion } from '../../../../protocol/display-types.ts'
 import { compareIds } from '../../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../../protocol/machine.ts'
@@ -16,6 +18,7 @@ export function Versions({ scene }: { readonly scene: PictureScene }): JSX.Eleme
   const stateOf = (id: EndpointId): NodeState => scene.nodes.find((node) => node.id === id)?.state ?? 'live'
   const rows = groupBy([...homes.toSorted(compareIds), ...holders], (id) => JSON.stringify([stateOf(id), versions[id] ?? []]))
   const all = Object.values(versions).flat()
+  const alias = explainActorAlias(all)
   return (
     <div class="versions">
       <h3>{`Versions of ${key}`}</h3>
@@ -25,6 +28,7 @@ export function Versions({ scene }: { readonly scene: PictureScene }): JSX.Eleme
         ))}
       </div>
       {all.some(({ wallMs }) => wallMs !== undefined) && <p class="key clock">The latest timestamp wins.</p>}
+      {alias !== null && all.every(({ wallMs }) => wallMs === undefined) && <p class="key clock">{alias}</p>}
     </div>
   )
 }
