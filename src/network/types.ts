@@ -87,6 +87,18 @@ export interface TraceRecord {
   readonly left?: number
 }
 
+/** Times are nanoseconds since the run began. */
+export interface TimeSpan {
+  readonly fromNs: number
+  readonly toNs: number
+}
+
+export interface PastTrace {
+  readonly records: readonly TraceRecord[]
+  /** Whether the records are all datagrams of the span that have been delivered or dropped. */
+  readonly isComplete: boolean
+}
+
 export interface NetworkTrace {
   readonly records: readonly TraceRecord[]
   /** How many records were overwritten unread since the last call. */
@@ -154,6 +166,8 @@ export interface Network {
   delays(): Promise<Readonly<Record<string, readonly DelaySample[]>>>
   /** Returns the newest datagram trace records, oldest first. */
   trace(): Promise<NetworkTrace>
+  /** Returns the datagrams that were sent in a span of time, without sampling. Absent if the network keeps none. */
+  pastTrace?(span: TimeSpan): Promise<PastTrace>
   onFailure(listener: (error: Error) => void): void
 }
 

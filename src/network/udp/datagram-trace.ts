@@ -4,7 +4,7 @@
  */
 import type { EndpointId } from '../../protocol/machine.ts'
 import { headLength, MAX_DATAGRAM_BYTES } from '../../runtime/node/wire/envelope.ts'
-import type { DropReason, TraceRecord } from '../types.ts'
+import type { DropReason, TimeSpan, TraceRecord } from '../types.ts'
 
 export const TRACE_RECORDS = 16_384
 /** Size of the buffer that holds the first bytes of every traced datagram. It allows 256 bytes per record on average. */
@@ -67,11 +67,17 @@ export class TraceRing {
 
   /** Returns the records since the last call that have not been overwritten. A head that was overwritten comes back empty. */
   take(): PackedTrace {
+    const trace = this.peek()
+    this.#taken = this.#pushed
+    this.#wholeBytes = 0
+    return trace
+  }
+
+  /** Returns what `take` would return, and leaves it for the next `take`. */
+  peek(): PackedTrace {
     const count = Math.min(this.#pushed - this.#taken, TRACE_RECORDS)
     const lost = this.#pushed - this.#taken - count
     const start = ((this.#pushed - count) % TRACE_RECORDS) * FIELDS
-    this.#taken = this.#pushed
-    this.#wholeBytes = 0
     const numbers = copyFromRing(this.#numbers, start, new Float64Array(count * FIELDS))
     const headsStart = Math.max(numbers[FIELD.headAt] ?? this.#headsEnd, this.#headsEnd - HEADS_BYTES)
     const heads = copyFromRing(this.#heads, headsStart % HEADS_BYTES, new Uint8Array(this.#headsEnd - headsStart))
@@ -90,6 +96,24 @@ function copyFromRing<Items extends Float64Array | Uint8Array>(ring: Items, star
   copy.set(beforeWrap)
   copy.set(ring.subarray(0, copy.length - beforeWrap.length), beforeWrap.length)
   return copy
+}
+
+/**
+ * Returns the earliest time at which a traced datagram was sent, and the latest at which one was sent or delivered. A datagram is traced
+ * when it leaves its link, so those of earlier traces were all sent before `firstDeliveryNs`, which is infinite if none was delivered.
+ */
+export function spanOfTrace({ numbers }: PackedTrace): TimeSpan & { readonly firstDeliveryNs: number } {
+  let firstDeliveryNs = Number.POSITIVE_INFINITY
+  let fromNs = Number.POSITIVE_INFINITY
+  let toNs = Number.NEGATIVE_INFINITY
+  for (let at = 0; at < numbers.length; at += FIELDS) {
+    const sentNs = numbers[at + FIELD.time] ?? 0
+    const leftNs = numbers[at + FIELD.left] ?? Number.NaN
+    fromNs = Math.min(fromNs, sentNs)
+    toNs = Math.max(toNs, Number.isNaN(leftNs) ? sentNs : leftNs)
+    if (!Number.isNaN(leftNs)) firstDeliveryNs = Math.min(firstDeliveryNs, leftNs)
+  }
+  return { fromNs, toNs, firstDeliveryNs }
 }
 
 export function unpackTrace({ names, numbers, heads, lost }: PackedTrace): { records: TraceRecord[]; lost: number } {

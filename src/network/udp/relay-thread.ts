@@ -8,7 +8,9 @@ import type { SharedClock } from '../../util/io/run-clock.ts'
 import { perComputer } from '../../util/per-computer.ts'
 import type { TouchCounts, UdpRelay } from '../types.ts'
 import { unpackTrace } from './datagram-trace.ts'
+import { findLocalRelay, removeLocalRelay } from './local-relays.ts'
 import type { RelayMethods, RelayRequest, RelayResponse, RelayWorkerData } from './relay-worker.ts'
+import { unpackSpan } from './trace-archive.ts'
 
 /**
  * An error of the relay. Codes: `refused` for an invalid request; a system code (`EMFILE`, `EPERM`, …) if no socket could be opened;
@@ -65,8 +67,15 @@ export function startUdpRelay({ seed, clock }: UdpRelayOptions): UdpRelay {
     report: () => thread.call('report'),
     delays: () => thread.call('delays'),
     trace: async () => unpackTrace(await thread.call('trace')),
+    async pastTrace(span) {
+      const local = findLocalRelay(clock)
+      return unpackSpan(local?.pastTrace(span) ?? (await thread.call('pastTrace', span)), span)
+    },
     onFailure: (listener) => thread.onFailure(listener),
-    close: () => thread.close(),
+    close() {
+      removeLocalRelay(clock)
+      return thread.close()
+    },
   }
 }
 

@@ -6,7 +6,8 @@ import type { EndpointId } from '../../protocol/machine.ts'
 import { StallProbe } from '../../runtime/process/event-loop-stall-probe.ts'
 import { RunClock, type SharedClock } from '../../util/io/run-clock.ts'
 import { readKernelDrops } from '../../util/io/udp-kernel-drops.ts'
-import type { LinkUpdate, NetworkReport } from '../types.ts'
+import type { LinkUpdate, NetworkReport, TimeSpan } from '../types.ts'
+import { addLocalRelay } from './local-relays.ts'
 import { Relay, RelayRequestError } from './relay.ts'
 
 /** The first message to the relay's thread, which may have been started before its run. */
@@ -64,6 +65,7 @@ const methods = {
   report,
   delays: () => relay.delays(),
   trace: () => relay.takeTrace(),
+  pastTrace: (span: TimeSpan) => relay.pastTrace(span),
   /** Closes every socket and ends the thread, without a response. */
   close: () => relay.close().then(() => process.exit(0)),
 }
@@ -87,6 +89,7 @@ async function serve({ ticket, method, args }: RelayRequest): Promise<void> {
 port.once('message', (data: RelayWorkerData) => {
   const clock = RunClock.join(data.clock)
   relay = new Relay(data.seed, clock)
+  addLocalRelay(data.clock, relay)
   stalls = new StallProbe({ everyMs: STALL_PROBE_MS, clock })
   port.on('message', serve)
 })

@@ -13,11 +13,12 @@ import type { DelaySample } from '../delay-sampler.ts'
 import { DATAGRAMS } from '../link-model.ts'
 import { LinkScheduler, type ScheduledLink } from '../link-scheduler.ts'
 import { PreciseTimer } from '../precise-timer.ts'
-import type { FateCounts, LinkCounters, LinkUpdate, TouchCounts, TransitReport } from '../types.ts'
+import type { FateCounts, LinkCounters, LinkUpdate, TimeSpan, TouchCounts, TransitReport } from '../types.ts'
 import { type PackedTrace, TraceRing } from './datagram-trace.ts'
 import { Egress } from './egress.ts'
 import { ProcessSocket, RelayEndpoint, type RelayLink } from './endpoints.ts'
 import { SlowMotionTransit } from './slow-motion-transit.ts'
+import { type ArchivedTraces, TraceArchive } from './trace-archive.ts'
 
 /** A failed request, which is reported to the caller while the relay keeps running. */
 export class RelayRequestError extends Error {
@@ -33,6 +34,7 @@ export class Relay {
   readonly #links: LinkScheduler<Uint8Array, RelayLink>
   readonly #timer: PreciseTimer
   readonly #trace = new TraceRing()
+  readonly #archive = new TraceArchive()
   readonly #egress = new Egress(this.#trace)
   readonly transit = new SlowMotionTransit()
   /** See `NetworkReport`. */
@@ -146,7 +148,13 @@ export class Relay {
   }
 
   takeTrace(): PackedTrace {
-    return this.#trace.take()
+    const trace = this.#trace.take()
+    this.#archive.add(trace)
+    return trace
+  }
+
+  pastTrace(span: TimeSpan): ArchivedTraces {
+    return this.#archive.find(span, this.#trace.peek())
   }
 
   #getEndpoint(id: EndpointId): RelayEndpoint {
