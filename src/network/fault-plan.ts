@@ -23,6 +23,20 @@ import { type LinkRules, type LinkUpdate, OPEN_LINK } from './types.ts'
 /** Each fault has an owner, which is whoever created it. This is the owner of faults from the prompt or a lab file. */
 const USER = 'person'
 
+/** One fault of the network, as it was at some moment. Later changes of the plan do not change it. */
+export interface LinkFault {
+  /** The line that `describe` has for it. */
+  readonly text: string
+  /** The word of its command, such as `partition`. */
+  readonly name: string
+  readonly effects: readonly LinkEffect[]
+  /** The delay that it gives a message, with its jitter. */
+  readonly delayMs: number
+  covers(from: EndpointId, to: EndpointId): boolean
+}
+
+export type LinkEffect = 'cut' | 'hold' | 'delay' | 'loss' | 'rate' | 'corrupt'
+
 export class NetworkPlan {
   readonly #endpoints: EndpointId[] = []
   /** The node on whose machine a helper process runs, by the helper's id. */
@@ -323,6 +337,41 @@ export class NetworkPlan {
     return this.#list(formatLinkBlock)
   }
 
+  linkFaults(): LinkFault[] {
+    const among = (links: ReadonlySet<string>) => (from: EndpointId, to: EndpointId) => links.has(`${from}>${to}`)
+    const ofBlock = (block: LinkBlock, effect: LinkEffect): LinkFault => ({
+      text: formatLinkBlock(block),
+      name: block.prefix.replace(/:$/, ''),
+      effects: [effect],
+      delayMs: 0,
+      covers: among(block.links),
+    })
+    const isolations = [...new Set(this.#isolated.map(({ id }) => id))].map((id): LinkFault => {
+      const inside = this.#withHelpers([id])
+      return {
+        text: `isolate ${id}`,
+        name: 'isolate',
+        effects: ['cut'],
+        delayMs: 0,
+        covers: (from, to) => inside.includes(from) !== inside.includes(to),
+      }
+    })
+    const cuts = [...(this.#partition === null ? [] : [this.#partition]), ...this.#cuts, ...this.#disconnections]
+    const impairments = [...this.#impairments.values()].flatMap((owned) => owned.list())
+    return [
+      ...isolations,
+      ...cuts.map((block) => ofBlock(block, 'cut')),
+      ...this.#holds.map((block) => ofBlock(block, 'hold')),
+      ...impairments.map(({ text, rules, links }) => ({
+        text,
+        name: 'link',
+        effects: effectsOf(rules),
+        delayMs: (rules.delayMs ?? 0) + (rules.jitterMs ?? 0),
+        covers: among(links),
+      })),
+    ]
+  }
+
   commands(): string[] {
     return this.#list((block) => block.command ?? formatLinkBlock(block))
   }
@@ -366,6 +415,16 @@ export class NetworkPlan {
 /** Whether the link is exempt from faults: an endpoint's link to itself, and the health probe's links. */
 function isExempt(from: EndpointId, to: EndpointId): boolean {
   return from === to || from === PROBE || to === PROBE
+}
+
+function effectsOf({ delayMs, jitterMs, reorder, loss, rate, corrupt }: Partial<ImpairmentRules>): LinkEffect[] {
+  const amounts = [
+    ['delay', delayMs || jitterMs || reorder],
+    ['loss', loss],
+    ['rate', rate],
+    ['corrupt', corrupt],
+  ] as const
+  return amounts.flatMap(([effect, amount = 0]) => (amount > 0 ? [effect] : []))
 }
 
 function sidesOf(as: readonly EndpointId[], bs: readonly EndpointId[], oneWay: boolean): FaultSides {

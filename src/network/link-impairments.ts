@@ -99,10 +99,15 @@ export class LinkImpairments {
 
   /** Formats the impairments as commands, oldest first: `link n1 | n2 delay=50ms loss=5%`. */
   describe(): string[] {
-    return this.#list.map(({ sides, rules }) => {
+    return this.list().map(({ text }) => text)
+  }
+
+  list(): (Impairment & { readonly text: string })[] {
+    return this.#list.map((impairment) => {
+      const { sides, rules } = impairment
       const values = NUMERIC_RULES.flatMap(({ name, word, text }) => (rules[name] === undefined ? [] : [`${word}=${text(rules[name])}`]))
       const shape = rules.shape === undefined ? [] : [`shape=${rules.shape}`]
-      return `link ${formatSides(sides)} ${[...values, ...shape].join(' ')}`
+      return { ...impairment, text: `link ${formatSides(sides)} ${[...values, ...shape].join(' ')}` }
     })
   }
 }

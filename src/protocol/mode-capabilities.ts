@@ -362,6 +362,14 @@ export type RoutineRule = string | { readonly type: string; when(message: Messag
 
 export type MessageFilter = (from: EndpointId, to: EndpointId, message: Message) => boolean
 
+/** The names by which `why election` finds an election in the record. Its events and messages have a `term`, and a reply has `granted`. */
+export interface ElectionTerms {
+  /** In their order. `event` is what a node reports when it begins the phase. */
+  readonly phases: readonly { readonly event: string; readonly request: string; readonly reply: string }[]
+  /** The setting after whose time a candidate begins again. */
+  readonly timeoutSetting: string
+}
+
 /** What the screen, the report and help show of the mode. */
 export interface ModeDisplay {
   readonly banner?: ModeBanner
@@ -369,6 +377,7 @@ export interface ModeDisplay {
   readonly glossary?: readonly GlossaryEntry[]
   /** The types of keyless messages between nodes that the health probe's reads cause. Slow motion hides them. */
   readonly probeMessages?: readonly string[]
+  readonly election?: ElectionTerms
   /** The message types that flow all the time, and are hidden until asked for. */
   readonly routineMessages?: readonly RoutineRule[]
   /** Recognises messages that only earlier ones show to be routine. In slow motion, the filter sees all messages in the order of sending. */

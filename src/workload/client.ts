@@ -6,7 +6,7 @@ import type { Settings } from '../protocol/mode.ts'
 import { messageOf } from '../util/error-message.ts'
 import type { RunClock } from '../util/io/run-clock.ts'
 import { type ClientConnection, type ConnectionOptions, operationOf } from './client-connection.ts'
-import type { Client, ClientEventListener } from './types.ts'
+import type { Client, ClientEventListener, TimedResult } from './types.ts'
 
 export interface ClientOptions {
   readonly id: EndpointId
@@ -25,8 +25,6 @@ export interface ClientOptions {
 export interface OperationRecorder {
   begin(client: EndpointId, request: OperationRequest): { end(result: OperationResult, endNs?: number): void }
 }
-
-type TimedResult = Awaited<ReturnType<Client['invoke']>>
 
 /** Maximum number of queued operations. More are rejected, since they mean that the caller submits faster than the store responds. */
 const MAX_WAITING = 10_000

@@ -8,16 +8,15 @@ import type { Backlog } from './load/backlog.ts'
 /** A client that runs one operation at a time and queues the rest. */
 export type ClientEventListener = RunObserver['onEvent']
 
+export type TimedResult = OperationResult & { readonly startNs: number; readonly endNs: number }
+
 export interface Client {
   readonly id: EndpointId
   /**
    * Runs an operation. Never rejects: a failure is a result too. `startNs` and `endNs` count from the start of the run. With `recorded:
    * false` the operation is left out of the history. Aborting `until` ends the operation with the outcome known so far.
    */
-  invoke(
-    request: OperationRequest,
-    options?: { readonly recorded?: boolean; readonly until?: AbortSignal },
-  ): Promise<OperationResult & { readonly startNs: number; readonly endNs: number }>
+  invoke(request: OperationRequest, options?: { readonly recorded?: boolean; readonly until?: AbortSignal }): Promise<TimedResult>
   /** Restricts the nodes that the client may contact; null allows all. */
   setReachable(nodes: readonly EndpointId[] | null): void
   /** Ends the in-flight operation now, without further retries. Its result is whatever is known about it so far. */

@@ -26,6 +26,13 @@ export interface TracedOperation {
 export const RELATIONS = ['client', 'value', 'key', 'answer', 'meanwhile', 'detour'] as const
 export type Relation = (typeof RELATIONS)[number]
 
+export interface SearchOptions<Message> {
+  /** Whether to return the repeated messages on a link too. */
+  readonly keepsRepeats?: boolean
+  /** Rules out a later message of a question's receiver as its answer, as when the two have different ids. */
+  readonly mayAnswer?: (question: Message, message: Message) => boolean
+}
+
 export function writtenValueOf({ f, value }: { readonly f: string; readonly value: unknown }): Pick<TracedOperation, 'written'> {
   const written: unknown = f === 'cas' && Array.isArray(value) ? value[1] : value
   return typeof written === 'string' || typeof written === 'number' ? { written } : {}
@@ -57,7 +64,12 @@ export function mentionsKey(body: string, key: string | null): boolean {
  * bring the written value to a server, those about the key, and the answers to these. If no body tells, they are what the servers
  * that the request had reached sent meanwhile. Of repeated messages on one link, only the first is returned.
  */
-export function messagesOfOperation(operation: TracedOperation, messages: readonly TracedMessage[]): Map<TracedMessage, Relation> {
+export function messagesOfOperation<Message extends TracedMessage>(
+  operation: TracedOperation,
+  messages: readonly Message[],
+  { keepsRepeats = false, mayAnswer = () => true }: SearchOptions<Message> = {},
+): Map<TracedMessage, Relation> {
+  const withoutRepeats = (all: readonly TracedMessage[]): readonly TracedMessage[] => (keepsRepeats ? all : firstOnEachLink(all))
   const { client, key, written } = operation
   const beginNs = firstRequestNs(operation, messages)
   const endNs = operation.endNs ?? beginNs + AFTERMATH_NS
@@ -84,9 +96,10 @@ export function messagesOfOperation(operation: TracedOperation, messages: readon
   const answered = new Set<TracedMessage>()
   for (const question of asked) {
     if (question.fate !== 'passed' || answered.has(question)) continue
-    const answer = between.find(
-      ({ from, to, time, isRoutine }) => !isRoutine && from === question.to && to === question.from && time >= question.left,
-    )
+    const answer = between.find((message) => {
+      const { from, to, time, isRoutine } = message
+      return !isRoutine && from === question.to && to === question.from && time >= question.left && mayAnswer(question, message)
+    })
     if (answer === undefined) continue
     answered.add(answer)
     if (!related.has(answer)) related.set(answer, 'answer')
@@ -116,7 +129,7 @@ function causedBy(
   })
 }
 
-function withoutRepeats(messages: readonly TracedMessage[]): TracedMessage[] {
+function firstOnEachLink(messages: readonly TracedMessage[]): TracedMessage[] {
   const seen = new Set<string>()
   return messages.filter(({ from, to, type, fate }) => seen.size < seen.add(`${from} ${to} ${type} ${fate}`).size)
 }

@@ -103,6 +103,7 @@ async function execute(lab: LabPort, scope: CommandScope, command: ParsedCommand
     case 'metrics':
     case 'before':
     case 'offset':
+    case 'why':
     case 'check':
     case 'report':
       return executeInspection(scope, command)

@@ -121,7 +121,9 @@ export async function invokeOperation(
   const until = Math.max(defaultMs, options.timeoutMs ?? 0) > DEFAULT_OPERATION_TIMEOUT_MS ? scope.signal : undefined
   const client = options.as ?? FIRST_CLIENT
   const beginNs = run.clock.nowNs()
+  const logged = run.requests.begin(client, request, beginNs)
   const result = await run.operate(client, request, until)
+  logged.result = result
   const timestamp = result.outcome === 'ok' && !READS_AND_BEGIN.includes(operation.f) ? result.facts?.timestamp : undefined
   if (timestamp !== undefined) session.commitTimestamps.set(client, timestamp).set(null, timestamp)
   const cutOff = isOutageCode(result.code) ? describeCutOff(run, client, via) : null

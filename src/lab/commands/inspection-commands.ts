@@ -60,6 +60,8 @@ export async function executeInspection(scope: CommandScope, command: Inspection
       return report([(await orderOfEvents(scope, command.first, command.second)).text])
     case 'offset':
       return report([formatClockOffset(await measureClockOffset(scope, command.first, command.second))])
+    case 'why':
+      return (await import('../why/why-command.ts')).executeWhy(scope.run, command.topic)
     case 'check':
       return check(scope, command.checker)
     case 'report':

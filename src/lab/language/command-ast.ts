@@ -341,6 +341,8 @@ export type InspectionCommand =
   /** Asks for the causal order of two events, each written as `n1:42` or `$a`. */
   | { readonly name: 'before'; readonly first: string; readonly second: string }
   | { readonly name: 'offset'; readonly first: SetExpr; readonly second: SetExpr }
+  /** A null `topic` asks for the user's last request. */
+  | { readonly name: 'why'; readonly topic: 'failed' | 'slowest' | 'election' | null }
   /** A null `checker` runs the mode's default checks. */
   | { readonly name: 'check'; readonly checker: string | null }
 

@@ -17,7 +17,7 @@ import { isAppCopy } from '../../protocol/application/app-spec.ts'
 import type { Credentials } from '../../protocol/application/credentials.ts'
 import { isNode } from '../../protocol/endpoint-ids.ts'
 import { leaderLabelsOf } from '../../protocol/leader-labels.ts'
-import type { EndpointId, OperationResult, ProcessQuery } from '../../protocol/machine.ts'
+import type { EndpointId, ProcessQuery } from '../../protocol/machine.ts'
 import { JOURNAL_EVENT } from '../../protocol/machine.ts'
 import type { ClusterSummary, EventOrigin, Mode, NodeView, RunObserver, Settings } from '../../protocol/mode.ts'
 import { findModeCommand, isOwnOperation } from '../../protocol/mode-commands.ts'
@@ -28,7 +28,7 @@ import { pauseWhileSuspended } from '../../util/io/process-suspension.ts'
 import { RunClock } from '../../util/io/run-clock.ts'
 import { KeyedMutex } from '../../util/io/semaphore.ts'
 import { timeUserCallbacks } from '../../util/user-callbacks.ts'
-import type { Client, LoadPlan } from '../../workload/types.ts'
+import type { Client, LoadPlan, TimedResult } from '../../workload/types.ts'
 import { FaultWatch } from '../exercised/fault-watch.ts'
 import type { TimedVerdict } from '../expect/checks/unchecked-operations.ts'
 import type { SettingChange } from '../language/command-ast.ts'
@@ -43,7 +43,9 @@ import { ApplicationState } from './application-state.ts'
 import { ChangeLog } from './change-log.ts'
 import type { LoadRunner } from './clients/load-runner.ts'
 import { isPlainRequest } from './clients/operation-reports.ts'
+import { RequestLog } from './clients/request-log.ts'
 import { FaultPairing } from './fault-pairing.ts'
+import { FaultPeriods } from './fault-periods.ts'
 import { labComputer } from './host/lab-computer.ts'
 import { type ThreadStall, watchStalls } from './host/stall-detector.ts'
 import { ElectionExplainer } from './host/stall-election-explainer.ts'
@@ -95,6 +97,8 @@ export class Run implements RunPort {
   lastFault: string | null = null
   readonly changes = new ChangeLog()
   readonly stalls = new StallLog()
+  readonly faultPeriods = new FaultPeriods()
+  readonly requests = new RequestLog()
   /** Nodes whose disks the lab damaged, with the cause. Such a node is expected to halt. */
   readonly damaged = new Map<EndpointId, string>()
   readonly checked = new Map<string, TimedVerdict>()
@@ -284,7 +288,7 @@ export class Run implements RunPort {
   }
 
   /** Invokes and records one operation, once the client's earlier operations have ended. Aborting the signal `until` abandons it. */
-  async operate(id: EndpointId, request: OperationRequest, until?: AbortSignal): Promise<OperationResult> {
+  async operate(id: EndpointId, request: OperationRequest, until?: AbortSignal): Promise<TimedResult> {
     const isInternal = this.mode.data?.isInternalKey?.(request.key, this.settings) === true
     const isOwn = request.data === undefined && isOwnOperation(this.mode, request.f)
     const about = isInternal ? 'cluster' : isOwn ? 'own' : undefined
@@ -307,6 +311,7 @@ export class Run implements RunPort {
   async applyNetwork(fault: Fault): Promise<void> {
     const atNs = await this.network.apply(this.plan.takeUpdates())
     this.history.recorder.fault(fault, atNs)
+    this.faultPeriods.update(this, fault, atNs)
     this.faultWatch.update()
     this.applicationLinks.note(atNs)
     await this.#openComponents.clients.reach()
@@ -355,7 +360,9 @@ export class Run implements RunPort {
   }
 
   recordFault(fault: Fault): void {
-    this.stalls.onFault(this.history.recorder.fault(fault), (id) => this.#canLead(id))
+    const recorded = this.history.recorder.fault(fault)
+    this.stalls.onFault(recorded, (id) => this.#canLead(id))
+    if (this.#components !== null) this.faultPeriods.update(this, fault, recorded.time)
     this.faultWatch.update()
     this.#components?.health.onFaultsChanged()
     this.sceneTracker.sampleNow()
@@ -385,7 +392,9 @@ export class Run implements RunPort {
   }
 
   async startLoad(plan: LoadPlan): Promise<void> {
+    const earlierNs = this.history.recorder.completeUpToNs
     await this.load.start(plan)
+    this.requests.loadBeginNs = earlierNs
     for (const id of plan.clients) this.plan.addEndpoint(id)
     await this.network.apply(this.plan.takeUpdates())
     await this.load.reach((id) => this.plan.reachableFrom(id, this.cluster.ids))

@@ -3,7 +3,7 @@
 import { fenceOptions, lockQueueCommands } from '../../models/lock-queue-syntax.ts'
 import { operationsOf } from '../../models/operations.ts'
 import type { MachineMode } from '../../protocol/machine-mode.ts'
-import type { ModeHealth } from '../../protocol/mode.ts'
+import type { ElectionTerms, ModeHealth } from '../../protocol/mode.ts'
 import { describeClientMessage } from '../shared/client/message-contents.ts'
 import { MESSAGE_LABELS } from '../shared/message-labels.ts'
 import { panelSetting } from '../shared/panel-setting.ts'
@@ -42,6 +42,14 @@ export const raftTimings: Pick<ModeHealth, 'settleTimeMs' | 'failureTimeoutMs' |
     ]
   },
   awaitedSyncs: () => 'quorum',
+}
+
+export const raftElection: ElectionTerms = {
+  phases: [
+    { event: 'pre-vote-started', request: 'pre-vote', reply: 'pre-vote-reply' },
+    { event: 'election-started', request: 'vote', reply: 'vote-reply' },
+  ],
+  timeoutSetting: 'election',
 }
 
 export const raft: MachineMode = {
@@ -83,6 +91,7 @@ export const raft: MachineMode = {
       keeps: { word: 'log', means: 'the logs side by side, aligned by index' },
     },
     glossary,
+    election: raftElection,
     probeMessages: ['read-index', 'read-index-reply'],
     messageLabels: MESSAGE_LABELS,
     routineMessages: ['heartbeat', 'heartbeat-reply'],

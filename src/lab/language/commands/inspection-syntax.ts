@@ -12,6 +12,7 @@ import { type CommandDefinition, inGroup, nodeSetCommand, plainCommand } from '.
 import type { ArgSpec } from './command-spec.ts'
 
 const NODES: ArgSpec = { kind: 'nodes' }
+const WHY_TOPICS = ['failed', 'slowest', 'election'] as const
 
 export const inspectionCommands: readonly CommandDefinition[] = inGroup('look', [
   plainCommand('status', { effect: 'look' }, 'shows the health of the cluster and the active faults'),
@@ -56,6 +57,20 @@ export const inspectionCommands: readonly CommandDefinition[] = inGroup('look', 
     examples: ['offset n1 n2'],
     args: [{ kind: 'nodes' }, { kind: 'nodes' }],
     parse: (cursor) => ({ name: 'offset', first: cursor.nodesWord(), second: cursor.nodesWord() }),
+  },
+  {
+    name: 'why',
+    effect: 'look',
+    usage: ['why [failed|slowest|election]'],
+    help: 'explains your last request: its messages, the faults that they met, and where the time went',
+    terms: {
+      failed: 'the latest request that was not served, also one of the load',
+      slowest: 'the slowest request that was served, since the latest load began',
+      election: 'the last election, in a mode that votes',
+    },
+    examples: ['why', 'why failed'],
+    args: [{ kind: 'word', choices: WHY_TOPICS, optional: true }],
+    parse: (cursor) => ({ name: 'why', topic: cursor.atEnd ? null : cursor.oneOf(WHY_TOPICS) }),
   },
   plainCommand('ops', { effect: 'look' }, 'lists the client operations so far'),
   plainCommand('events', { effect: 'look' }, 'lists the events of the cluster so far'),

@@ -1,0 +1,33 @@
+/** The user's latest requests, for `why`. Unlike the history, it has the reasons in their results, and does not wait for the load's thread. */
+import type { OperationRequest } from '../../../history/event-types.ts'
+import type { EndpointId } from '../../../protocol/machine.ts'
+import { TailBuffer } from '../../../util/tail-buffer.ts'
+import type { TimedResult } from '../../../workload/types.ts'
+
+const MAX_REQUESTS = 1_000
+
+export interface LoggedRequest {
+  readonly client: EndpointId
+  readonly request: OperationRequest
+  /** When the command gave the request to its client, which may have been busy with an earlier one. */
+  readonly givenNs: number
+  /** The caller sets it when the request has ended. */
+  result: TimedResult | null
+}
+
+export class RequestLog {
+  readonly #requests = new TailBuffer<LoggedRequest>(MAX_REQUESTS)
+  /** A time shortly before the latest load began; 0 if none has. */
+  loadBeginNs = 0
+
+  begin(client: EndpointId, request: OperationRequest, givenNs: number): LoggedRequest {
+    const logged: LoggedRequest = { client, request, givenNs, result: null }
+    this.#requests.push(logged)
+    return logged
+  }
+
+  /** Oldest first. */
+  get all(): readonly LoggedRequest[] {
+    return this.#requests.all
+  }
+}

@@ -1,0 +1,80 @@
+/** Remembers when each fault was in force, so that `why` can name the fault that a past message met. */
+import type { Cluster } from '../../cluster/cluster.ts'
+import type { Fault } from '../../history/event-types.ts'
+import type { LinkFault, NetworkPlan } from '../../network/fault-plan.ts'
+import type { EndpointId } from '../../protocol/machine.ts'
+import type { NodeView } from '../../protocol/mode.ts'
+import { TailBuffer } from '../../util/tail-buffer.ts'
+import { describeClockFaults, describeDiskFaults } from './active-faults.ts'
+
+const MAX_ENDED_PERIODS = 5_000
+const DOWN = 'down'
+
+export interface ProcessFault {
+  readonly node: EndpointId
+  readonly kind: 'down' | 'asleep' | 'disk' | 'clock' | 'lie' | 'restarted'
+  /** Such as `down` or `disk slow 200 ms`. */
+  readonly text: string
+  /** For a disk: the time that each sync takes longer. */
+  readonly delayMs?: number
+  /** For a process that is down: the command that stopped it, or `exit` if it ended by itself. */
+  readonly stoppedBy?: string
+}
+
+export interface FaultPeriod {
+  readonly fault: ProcessFault | LinkFault
+  readonly fromNs: number
+  /** Infinite while the fault is in force. Equal to `fromNs` for a fault that is over at once, such as a restart. */
+  readonly toNs: number
+}
+
+export class FaultPeriods {
+  readonly #active = new Map<string, FaultPeriod>()
+  readonly #ended = new TailBuffer<FaultPeriod>(MAX_ENDED_PERIODS)
+
+  /** Call after each fault and repair. `change` is its record in the history. */
+  update({ cluster, plan }: { readonly cluster: Cluster; readonly plan: NetworkPlan }, change: Fault, atNs: number): void {
+    const ofProcesses = [...cluster.views(), ...cluster.helperViews()].flatMap((view) => faultsOfProcess(cluster, view, change))
+    const faults = new Map([...ofProcesses, ...plan.linkFaults()].map((fault) => [keyOf(fault), fault]))
+    for (const fault of this.#momentaryFaults(change)) this.#ended.push({ fault, fromNs: atNs, toNs: atNs })
+    for (const [key, period] of this.#active) {
+      if (faults.has(key)) continue
+      this.#active.delete(key)
+      this.#ended.push({ ...period, toNs: atNs })
+    }
+    for (const [key, fault] of faults)
+      if (!this.#active.has(key)) this.#active.set(key, { fault, fromNs: atNs, toNs: Number.POSITIVE_INFINITY })
+  }
+
+  /** Returns the periods that overlap a span of time, in the order of their beginning. */
+  between(fromNs: number, toNs: number): FaultPeriod[] {
+    const all = [...this.#ended.all, ...this.#active.values()]
+    return all.filter((period) => period.fromNs <= toNs && period.toNs >= fromNs).sort((a, b) => a.fromNs - b.fromNs)
+  }
+
+  /** The restart of a process that was down is a repair. That of a running one is a fault, which is recorded only when it is over. */
+  #momentaryFaults({ kind, nodes, text }: Fault): (ProcessFault | LinkFault)[] {
+    if (kind === 'drop') return [{ text, name: kind, effects: [], delayMs: 0, covers: () => false }]
+    if (kind !== 'restart' && kind !== 'wipe') return []
+    const isDown = (node: EndpointId): boolean => this.#active.has(keyOf({ node, kind: 'down', text: DOWN }))
+    const affected = kind === 'wipe' ? nodes : nodes.filter((node) => !isDown(node))
+    return affected.map((node) => ({ node, kind: 'restarted', text: kind === 'wipe' ? 'wiped' : 'restarted' }))
+  }
+}
+
+function keyOf(fault: ProcessFault | LinkFault): string {
+  return 'node' in fault ? `${fault.node} ${fault.text}` : fault.text
+}
+
+function faultsOfProcess(cluster: Cluster, { id: node, state, lie }: NodeView, change: Fault): ProcessFault[] {
+  const of = (kind: ProcessFault['kind'], texts: readonly string[]): ProcessFault[] => texts.map((text) => ({ node, kind, text }))
+  const disk = cluster.diskOf(node)
+  const stopped: ProcessFault = { node, kind: 'down', text: DOWN, ...(change.nodes.includes(node) && { stoppedBy: change.kind }) }
+  return [
+    ...(state === 'dead' || state === 'restarting' ? [stopped] : []),
+    ...of('asleep', state === 'asleep' ? ['asleep'] : []),
+    ...of('disk', describeDiskFaults(disk)).map((fault) => ({ ...fault, delayMs: disk.slowMs })),
+    ...of('clock', describeClockFaults(cluster.clockOf(node))),
+    ...of('lie', lie === undefined ? [] : [`lies: ${lie}`]),
+  ]
+}

@@ -1,0 +1,105 @@
+/** Explains one request from the record of its run. */
+import { formatHistoryTime } from '../../checkers/explain/value-format.ts'
+import type { LabEvent } from '../../events/event-types.ts'
+import { isClient } from '../../protocol/endpoint-ids.ts'
+import { leaderLabelsOf } from '../../protocol/leader-labels.ts'
+import type { EndpointId } from '../../protocol/machine.ts'
+import { groupBy } from '../../util/group-by.ts'
+import { showValue } from '../../util/quoted-text.ts'
+import { ellipsize } from '../../util/text-width.ts'
+import type { FaultPeriod } from '../run/fault-periods.ts'
+import { typeOfNodeEvent } from '../session.ts'
+import { AFTEREFFECT_NS, type Explanation, gapsOf, mayBeInFlight, type RunRecord } from './explanation.ts'
+import { fateOf } from './message-fate.ts'
+import { foldMessages } from './message-rows.ts'
+import { decodeTrace, type RecordedMessage } from './recorded-messages.ts'
+import type { ChosenRequest } from './request-choice.ts'
+import { messagesOfRequest, type RequestMessage } from './request-messages.ts'
+import { reasonOf } from './request-reason.ts'
+import { describeTime, divideTime, NOTICEABLE_NS } from './time-spent.ts'
+import { formatSpan } from './wording.ts'
+
+/** The trace is read from this long before the request, to see the other requests and the probes that were still under way. */
+const LEAD_NS = 1e9
+const MAX_EVENTS = 2
+const MAX_OPERAND_CELLS = 20
+
+type ShownMessage = RecordedMessage & { readonly isCertain: boolean }
+
+export async function explainRequest(record: RunRecord, request: ChosenRequest): Promise<Explanation> {
+  const { client, beginNs, endNs, isServed } = request
+  const span = { fromNs: beginNs, toNs: endNs }
+  const faults = record.faultsBetween(beginNs - AFTEREFFECT_NS, endNs)
+  const [lead, trace] = await Promise.all([record.trace({ fromNs: beginNs - LEAD_NS, toNs: beginNs - 1 }), record.trace(span)])
+  const recording = trace && decodeTrace(record.mode, trace, lead?.records ?? [], ({ from, to }) => from === client || to === client)
+  const all = recording?.messages ?? []
+  const messages = messagesOfRequest(request, all, record.mode.display?.probeMessages)
+  const isTroubled = !isServed || endNs - beginNs > NOTICEABLE_NS
+  const reached = messages.flatMap(({ to, fate }) => (fate === 'passed' ? [to] : []))
+  const isInFlight = !isServed && mayBeInFlight(record, span, [client, ...reached])
+  const hasTimes = recording?.isComplete === true && messages.length > 0
+  const wasPassedOn = messages.some(({ from, to, isCertain }) => isCertain && from !== client && to !== client)
+  const hindered = isTroubled && !wasPassedOn ? hinderedMeanwhile(request, messages, all, faults) : []
+  return {
+    ...span,
+    title: titleOf(request),
+    rows: foldMessages([...messages, ...hindered], faults, endNs),
+    events: isTroubled ? chooseEvents(record, request, recording === null ? null : reached) : [],
+    faults,
+    time: hasTimes ? describeTime(divideTime(request, messages), request, faults) : null,
+    gaps: gapsOf(recording, isInFlight),
+    reason: reasonOf(request, messages, recording, isInFlight),
+  }
+}
+
+function titleOf({ client, f, key, value, via, beginNs, endNs, outcome, code }: ChosenRequest): string {
+  const given: unknown[] = Array.isArray(value) ? value : value === null || value === undefined ? [] : [value]
+  const operands = [...(key === null ? [] : [key]), ...given].slice(0, 3)
+  const texts = operands.map((part) => (typeof part === 'string' || part === null ? showValue(part) : JSON.stringify(part)))
+  const words = [f, ...texts.map((text) => ellipsize(text, MAX_OPERAND_CELLS)), ...(via === undefined ? [] : [`via=${via}`])]
+  const status = outcome === 'info' ? 'unknown' : outcome
+  const result = code === undefined ? status : `${status} (${code})`
+  return `${words.join(' ')} by ${client} at ${formatHistoryTime(beginNs)}: ${result} after ${formatSpan(endNs - beginNs)}`
+}
+
+/**
+ * Returns the other messages of a node that the client reached, if they met a fault that the request's messages do not show. A node may
+ * wait for these, as a leader waits for its heartbeats before it answers a read.
+ */
+function hinderedMeanwhile(
+  { client, beginNs, endNs }: ChosenRequest,
+  messages: readonly RequestMessage[],
+  all: readonly RecordedMessage[],
+  faults: readonly FaultPeriod[],
+): ShownMessage[] {
+  const obstaclesOf = (message: RecordedMessage): string[] => {
+    const { kind, causes } = fateOf(message, faults, endNs)
+    return kind === 'down' || kind === 'asleep' ? [message.to] : causes.map(({ text }) => text)
+  }
+  const reached = new Set(messages.flatMap(({ from, to, fate }) => (from === client && fate === 'passed' ? [to] : [])))
+  const shownFromNs = new Map<string, number>()
+  for (const message of messages)
+    for (const obstacle of obstaclesOf(message))
+      shownFromNs.set(obstacle, Math.min(message.isCertain ? beginNs : message.time - NOTICEABLE_NS, shownFromNs.get(obstacle) ?? endNs))
+  const hindered = all.filter((message) => {
+    const { from, to, time } = message
+    if (time < beginNs || time > endNs || isClient(from) || isClient(to)) return false
+    return (reached.has(from) || reached.has(to)) && obstaclesOf(message).some((obstacle) => time < (shownFromNs.get(obstacle) ?? endNs))
+  })
+  return [...groupBy(hindered, ({ from }) => reached.has(from)).values()].flatMap((group) => {
+    const isOneKind = group.every(({ label }) => label === group[0]?.label)
+    return group.map((message) => ({ ...message, ...(!isOneKind && { label: 'other messages' }), isCertain: false }))
+  })
+}
+
+/** Prefers the end of a process, a stall of the machine and a new leader. `reached` is null if the request's nodes are not known. */
+function chooseEvents({ events, mode }: RunRecord, { beginNs, endNs }: ChosenRequest, reached: readonly EndpointId[] | null): LabEvent[] {
+  const during = events.filter(({ time, text }) => text !== undefined && beginNs <= time && time <= endNs)
+  const preferred = [
+    during.find(({ type }) => type === 'exit'),
+    during.find(({ type }) => type === 'stall'),
+    during.findLast((event) => typeOfNodeEvent(event) === leaderLabelsOf(mode).event),
+    during.find(({ type, node }) => type === 'node' && (reached?.includes(String(node)) ?? true)),
+  ]
+  return [...new Set(preferred.filter((event) => event !== undefined))].slice(0, MAX_EVENTS)
+}

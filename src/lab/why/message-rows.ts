@@ -1,0 +1,72 @@
+/** Folds messages into a few rows: one for all messages of a kind that met the same fate. */
+import type { EndpointId } from '../../protocol/machine.ts'
+import { groupBy } from '../../util/group-by.ts'
+import type { FaultPeriod } from '../run/fault-periods.ts'
+import { type Fate, fateOf, keyOfFate } from './message-fate.ts'
+import type { RecordedMessage } from './recorded-messages.ts'
+
+/** Messages that a process sends within this time count as sent together. */
+const TOGETHER_NS = 20e6
+
+export interface MessageRow extends Fate {
+  /** When the first was sent. */
+  readonly atNs: number
+  /** Each sender sent to each receiver, so one of the two lists has a single id. */
+  readonly from: readonly EndpointId[]
+  readonly to: readonly EndpointId[]
+  readonly label: string
+  readonly count: number
+  /** The relay's word for what it did with the first. */
+  readonly fate: string
+  /** The mean time that they took on their links. */
+  readonly transitNs: number
+  readonly isCertain: boolean
+}
+
+export function foldMessages(
+  messages: readonly (RecordedMessage & { readonly isCertain: boolean })[],
+  periods: readonly FaultPeriod[],
+  endNs: number,
+): MessageRow[] {
+  const single = messages
+    .toSorted((a, b) => a.time - b.time)
+    .map((message): MessageRow => {
+      const { time, left, from, to, label, fate, isCertain } = message
+      return {
+        ...fateOf(message, periods, endNs),
+        atNs: time,
+        from: [from],
+        to: [to],
+        label,
+        count: 1,
+        fate,
+        transitNs: left - time,
+        isCertain,
+      }
+    })
+  const byLink = merge(single, ({ from, to }) => `${from} ${to}`)
+  // Later attempts at other nodes get a row of their own, so that the first row shows whom a process asked first.
+  const isLater = (row: MessageRow): boolean =>
+    byLink.some(({ from, label, atNs }) => from[0] === row.from[0] && label === row.label && atNs < row.atNs - TOGETHER_NS)
+  const bySender = merge(byLink, (row) => `${row.from} ${isLater(row)}`)
+  // The replies of several nodes to one also share a row.
+  return merge(bySender, (row) => (row.to.length === 1 ? `to ${row.to} ${isLater(row)}` : `from ${row.from} ${isLater(row)}`))
+}
+
+/** Keeps the order of the rows, which is that of their time. */
+function merge(rows: readonly MessageRow[], sideOf: (row: MessageRow) => string): MessageRow[] {
+  const groups = groupBy(rows, (row) => [sideOf(row), row.label, row.fate, row.isCertain, keyOfFate(row)].join('\n'))
+  return [...groups.values()].flatMap((group) =>
+    group.slice(0, 1).map((first) => ({
+      ...first,
+      from: [...new Set(group.flatMap(({ from }) => from))],
+      to: [...new Set(group.flatMap(({ to }) => to))],
+      count: countOf(group),
+      transitNs: group.reduce((sum, { transitNs, count }) => sum + transitNs * count, 0) / countOf(group),
+    })),
+  )
+}
+
+export function countOf(rows: readonly MessageRow[]): number {
+  return rows.reduce((sum, { count }) => sum + count, 0)
+}

@@ -1,0 +1,81 @@
+/** Decodes the relay's trace of a span of time into single messages, without those that the health probe caused. */
+import { messageKind } from '../../events/causality/message-kind.ts'
+import type { TracedMessage } from '../../events/causality/traced-message.ts'
+import { toPlainData } from '../../events/state-changes.ts'
+import type { PastTrace, TraceRecord } from '../../network/types.ts'
+import type { Message } from '../../protocol/machine.ts'
+import { isRoutineMessage, messageLabel } from '../../protocol/message-display.ts'
+import type { Mode } from '../../protocol/mode.ts'
+import { describeDatagram, messagesOfDatagram } from '../../runtime/node/wire/datagram-summary.ts'
+import { ProbeTraffic } from '../sampling/probe-traffic.ts'
+
+/** Decoding more datagrams would stall the lab for over a quarter of a second. */
+const MAX_DECODED_DATAGRAMS = 20_000
+const MAX_LEAD_DATAGRAMS = 3_000
+
+export type Fields = Readonly<Record<string, unknown>>
+
+export interface RecordedMessage extends TracedMessage {
+  /** The type as the screen shows it, with the message's `code`, or with whether it grants a request. */
+  readonly label: string
+  /** Empty if the trace has only the beginning of the message. */
+  readonly fields: Fields
+}
+
+export interface MessageRecording {
+  /** In the order of their sending. A datagram that the link damaged has the fate `corrupt`, since its receiver discards it. */
+  readonly messages: readonly RecordedMessage[]
+  /** Whether no datagram is missing. */
+  readonly isComplete: boolean
+  /** Whether the contents of all messages were recorded. */
+  readonly hasAllBodies: boolean
+}
+
+/**
+ * Decodes the trace, after the datagrams of `lead`, which came just before it and may be incomplete. Of a long trace, only the datagrams
+ * that `isEssential` selects are sure to be decoded.
+ */
+export function decodeTrace(
+  mode: Pick<Mode, 'display'>,
+  { records, isComplete }: PastTrace,
+  lead: readonly TraceRecord[],
+  isEssential: (record: TraceRecord) => boolean,
+): MessageRecording {
+  const probes = new ProbeTraffic()
+  const messages: RecordedMessage[] = []
+  const hasAllBodies = records.every(({ head, bytes }) => head.length >= bytes && describeDatagram(head, bytes) !== 'fragment')
+  const chosen = records.filter((record, at) => at < MAX_DECODED_DATAGRAMS || isEssential(record))
+  for (const record of [...lead.slice(-MAX_LEAD_DATAGRAMS), ...chosen]) {
+    const { from, to, head, bytes, damaged } = record
+    const decoded = damaged ? [] : messagesOfDatagram(head, Number.POSITIVE_INFINITY)
+    const contents = decoded.length > 0 ? decoded : [{ type: messageKind(describeDatagram(head, bytes)) }]
+    for (const message of contents)
+      if (!probes.includes(from, to, message)) messages.push(toRecorded(mode, record, message, decoded.length > 0))
+  }
+  return { messages, isComplete: isComplete && chosen.length === records.length, hasAllBodies }
+}
+
+function toRecorded(mode: Pick<Mode, 'display'>, record: TraceRecord, message: Message, isWhole: boolean): RecordedMessage {
+  const { time, left = time, from, to, damaged } = record
+  const readable = isWhole ? (mode.display?.readableMessage?.(message) ?? message) : message
+  const fields = isWhole ? (toPlainData(readable) as Fields) : {}
+  return {
+    time,
+    left,
+    from,
+    to,
+    type: message.type,
+    fate: damaged && record.fate === 'passed' ? 'corrupt' : record.fate,
+    body: isWhole ? JSON.stringify(fields) : '',
+    fields,
+    label: labelOf(messageLabel(mode, readable.type), fields),
+    ...(isRoutineMessage(mode, from, to, message) && { isRoutine: true }),
+  }
+}
+
+/** The runtime's own messages in a user's protocol begin with `$`. */
+function labelOf(type: string, { code, granted }: Fields): string {
+  const name = type.replace(/^\$/, '')
+  if (typeof granted === 'boolean') return `${name} ${granted ? 'yes' : 'no'}`
+  return typeof code === 'string' ? `${name} ${code}` : name
+}

@@ -1,0 +1,117 @@
+/** Divides a request's time among the links and the processes, along the chain of its messages that led to its end. */
+import { isClient } from '../../protocol/endpoint-ids.ts'
+import type { EndpointId } from '../../protocol/machine.ts'
+import type { FaultPeriod } from '../run/fault-periods.ts'
+import { faultsOfNode } from './message-fate.ts'
+import type { ChosenRequest } from './request-choice.ts'
+import type { RequestMessage } from './request-messages.ts'
+import { formatSpan, listIds } from './wording.ts'
+
+/** A shorter wait needs no explanation. */
+export const NOTICEABLE_NS = 20e6
+/** A smaller share of the time is not named. */
+const MIN_SHARE = 0.1
+
+export interface TimeShare {
+  /** `network`: on links. `node`: between a message to a node and its next. `answer`: the client waited for one. `pause`: it had none to wait for. */
+  readonly kind: 'network' | 'node' | 'answer' | 'pause'
+  /** The node, or those whose answer the client waited for. */
+  readonly nodes: readonly EndpointId[]
+  readonly ns: number
+  /** For a node: those that it had asked, and whose reply is not among the request's messages by then. */
+  readonly missed: readonly EndpointId[]
+}
+
+/** Returns shares that add up to the request's duration, the largest first. */
+export function divideTime({ client, beginNs, endNs }: ChosenRequest, all: readonly RequestMessage[]): TimeShare[] {
+  const messages = all.filter(({ isCertain }) => isCertain)
+  const arrivals = firstArrivals(messages).sort((a, b) => a.left - b.left)
+  const shares = new Map<string, TimeShare>()
+  const add = (kind: TimeShare['kind'], nodes: readonly EndpointId[], ns: number, missed: readonly EndpointId[] = []): void => {
+    const key = kind === 'node' ? `node ${nodes}` : kind
+    const before = shares.get(key)
+    shares.set(key, {
+      kind,
+      nodes: [...new Set([...(before?.nodes ?? []), ...nodes])],
+      ns: (before?.ns ?? 0) + ns,
+      missed: before !== undefined && before.ns > ns ? before.missed : missed,
+    })
+  }
+  const addAtClient = (fromNs: number, toNs: number): void => {
+    const sent = messages.filter(({ from, time }) => from === client && time >= fromNs && time < toNs)
+    const sentNs = sent[0]?.time ?? toNs
+    const unanswered = unansweredAt(fromNs, client, messages)
+    add(unanswered.length > 0 ? 'answer' : 'pause', unanswered, sentNs - fromNs)
+    const asked = sent.map(({ to }) => to)
+    add('answer', asked, toNs - sentNs)
+  }
+  let [place, untilNs, remaining] = [client, endNs, arrivals.length]
+  for (;;) {
+    remaining = arrivals.slice(0, remaining).findLastIndex(({ to, left }) => to === place && left <= untilNs)
+    const arrival = arrivals[remaining]
+    const sinceNs = arrival?.left ?? beginNs
+    if (place === client) addAtClient(sinceNs, untilNs)
+    else add('node', [place], untilNs - sinceNs, missedBy(place, (sinceNs + untilNs) / 2, untilNs, all))
+    if (arrival === undefined) break
+    add('network', [], arrival.left - arrival.time)
+    place = arrival.from
+    untilNs = arrival.time
+  }
+  return [...shares.values()].filter(({ ns }) => ns > 0).sort((a, b) => b.ns - a.ns)
+}
+
+/** Leaves out a message that was sent again while its receiver was still working on the first. */
+function firstArrivals(messages: readonly RequestMessage[]): RequestMessage[] {
+  const open = new Map<string, RequestMessage>()
+  return messages.filter((message) => {
+    const { from, to, label, fate, time } = message
+    const question = open.get(`${to} ${from}`)
+    if (question !== undefined && question.left <= time) open.delete(`${to} ${from}`)
+    if (fate !== 'passed') return false
+    if (!message.isReply && open.get(`${from} ${to}`)?.label === label) return false
+    open.set(`${from} ${to}`, message)
+    return true
+  })
+}
+
+/** Returns the node that the client asked last, unless its answer has come by that time. */
+function unansweredAt(atNs: number, client: EndpointId, messages: readonly RequestMessage[]): EndpointId[] {
+  const last = messages.findLast(({ from, time }) => from === client && time < atNs)
+  if (last === undefined) return []
+  const isAnswered = messages.some(
+    ({ from, to, fate, left }) => from === last.to && to === client && fate === 'passed' && left >= last.time && left <= atNs,
+  )
+  return isAnswered ? [] : [last.to]
+}
+
+/** Returns the nodes that `node` had asked by `askedNs`, and that had not replied by `untilNs`. */
+function missedBy(node: EndpointId, askedNs: number, untilNs: number, messages: readonly RequestMessage[]): EndpointId[] {
+  const questions = messages.filter(
+    ({ from, to, time, isCertain, isReply }) => from === node && !isClient(to) && isCertain && !isReply && time <= askedNs,
+  )
+  const replied = messages.filter(({ to, fate, left }) => to === node && fate === 'passed' && left <= untilNs).map(({ from }) => from)
+  return [...new Set(questions.map(({ to }) => to))].filter((id) => !replied.includes(id))
+}
+
+/** Words the shares that matter, each with the faults of its nodes. */
+export function describeTime(
+  shares: readonly TimeShare[],
+  { client, beginNs, endNs }: ChosenRequest,
+  faults: readonly FaultPeriod[],
+): string {
+  const faultsOf = (nodes: readonly EndpointId[]): string => {
+    const own = nodes.flatMap((node) => faultsOfNode(faults, node, beginNs, endNs).filter(({ kind }) => kind !== 'clock'))
+    const texts = new Set(own.map(({ text }) => text))
+    const isCommon = own.length === texts.size * nodes.length
+    return own.length > 0 && isCommon ? ` (${[...texts].join(', ')})` : ''
+  }
+  const placeOf = ({ kind, nodes, missed, ns }: TimeShare): string => {
+    if (kind === 'network') return 'on the network'
+    if (kind === 'pause') return `in the client ${client}${ns > NOTICEABLE_NS ? ', before or between attempts' : ''}`
+    if (kind === 'answer') return `waiting for ${listIds(nodes)}${faultsOf(nodes)}`
+    const lack = missed.length > 0 && ns > NOTICEABLE_NS ? `, with no reply from ${listIds(missed)}` : ''
+    return `at ${listIds(nodes)}${faultsOf(nodes) || lack}`
+  }
+  const large = shares.filter(({ ns }, at) => at === 0 || ns >= MIN_SHARE * (endNs - beginNs))
+  return large.map((share) => `${formatSpan(share.ns)} ${placeOf(share)}`).join('; ')
+}

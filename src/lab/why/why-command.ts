@@ -1,0 +1,76 @@
+/** Executes `why`. It only reads what the run has recorded: it sends no message, and on a simulated computer it takes no time. */
+import { leaderLabelsOf } from '../../protocol/leader-labels.ts'
+import { type CommandOutcome, refused, report } from '../commands/command-outcome.ts'
+import type { InspectionCommand } from '../language/command-ast.ts'
+import { builtInName } from '../language/commands/command-table.ts'
+import type { Run } from '../run/run.ts'
+import { explainElection } from './explain-election.ts'
+import { explainRequest } from './explain-request.ts'
+import type { Explanation, RunRecord } from './explanation.ts'
+import { explanationLines } from './explanation-lines.ts'
+import { type ChosenRequest, requestsOfLoad, requestsOfUser } from './request-choice.ts'
+
+type Topic = Extract<InspectionCommand, { name: 'why' }>['topic']
+
+const NOTHING_TO_EXPLAIN: Readonly<Record<NonNullable<Topic> | 'last', string>> = {
+  last: 'there is no request to explain yet. Send one, and ask again',
+  failed: 'no request has failed',
+  slowest: 'no request has been served yet',
+  election: 'no election is among the recent events',
+}
+
+export async function executeWhy(run: Run, topic: Topic): Promise<CommandOutcome> {
+  const { mode } = run
+  const terms = mode.display?.election
+  const why = builtInName(mode, 'why')
+  if (topic === 'election' && terms === undefined)
+    return refused(`"${why}" knows no elections in ${mode.name} mode. Type "events" to see what the nodes have reported`)
+  const { lead } = leaderLabelsOf(mode)
+  const record = recordOf(run)
+  const request = topic === 'election' ? null : chooseRequest(run, topic, record.nowNs)
+  const lacksLeader = terms !== undefined && run.summary().leader === null
+  if (request !== null) {
+    const outcome = outcomeOf(await explainRequest(record, request))
+    return lacksLeader ? { ...outcome, note: `there is no ${lead} now: type "${why} election"` } : outcome
+  }
+  const asksElection = topic === 'election' || (topic === null && lacksLeader)
+  const election = asksElection && terms !== undefined ? await explainElection(record, terms, !lacksLeader) : null
+  if (election === null) return report([NOTHING_TO_EXPLAIN[topic ?? 'last']])
+  const isOutdated = lacksLeader && election.reason.code === 'won'
+  return { ...outcomeOf(election), ...(isOutdated && { note: `there is no ${lead} now, and no node has begun a new election yet` }) }
+}
+
+/** The facts are for programs, which may not read the lines. */
+function outcomeOf(explanation: Explanation): CommandOutcome {
+  const { reason, rows, gaps } = explanation
+  const fates = [...new Set(rows.filter(({ isCertain }) => isCertain).map(({ kind }) => kind))].sort()
+  return { ...report(explanationLines(explanation)), facts: { reason: reason.code, fates: fates.join(' '), gaps: gaps.join(' ') } }
+}
+
+/** Without a request of the user, a plain `why` takes one of the load. */
+function chooseRequest({ mode, requests, history }: Run, topic: Topic, nowNs: number): ChosenRequest | null {
+  const ofUser = requestsOfUser(mode, requests.all, nowNs)
+  if (topic === null && ofUser.length > 0) return ofUser.at(-1) ?? null
+  const { latestUnserved, slowestServed } = requestsOfLoad(history.events(), requests.loadBeginNs)
+  if (topic === null) return latestUnserved ?? slowestServed
+  const isFailed = topic === 'failed'
+  const own = ofUser.filter(({ outcome, isServed, beginNs }) =>
+    isFailed ? !isServed && outcome !== 'pending' : isServed && beginNs >= requests.loadBeginNs,
+  )
+  const candidates = [...own, isFailed ? latestUnserved : slowestServed].filter((request) => request !== null)
+  const rankOf = ({ beginNs, endNs }: ChosenRequest): number => (isFailed ? endNs : endNs - beginNs)
+  return candidates.sort((a, b) => rankOf(a) - rankOf(b)).at(-1) ?? null
+}
+
+function recordOf({ mode, clock, events, faultPeriods, network, plan, timeline }: Run): RunRecord {
+  return {
+    mode,
+    nowNs: clock.nowNs(),
+    isSlowMotion: clock.speed < 1,
+    endpoints: plan.endpoints,
+    events: events.recent(),
+    faultsBetween: (fromNs, toNs) => faultPeriods.between(fromNs, toNs),
+    settingsAt: (atNs) => timeline.settingsAt(undefined, atNs),
+    trace: async (span) => (await network.pastTrace?.(span)) ?? null,
+  }
+}
