@@ -272,6 +272,8 @@ export interface ClientRequest {
   readonly f: string
   readonly key?: string
   readonly value?: string
+  /** The name of the lab's `why`, in a mode that has its own command of that name. */
+  readonly whyCommand?: string
 }
 
 /** A displayable event that has structured fields besides its text. */

@@ -5,6 +5,7 @@ import { operand } from '../commands/data-commands.ts'
 import { clientOfCommand } from '../commands/transactions/open-transactions.ts'
 import type { ParsedCommand } from '../language/command-ast.ts'
 import { isClientCommand, isDataCommand, typedNameOf } from '../language/command-classification.ts'
+import { builtInName } from '../language/commands/command-table.ts'
 import type { Run } from '../run/run.ts'
 
 /** No caption has room for a longer value. */
@@ -13,7 +14,8 @@ const MAX_VALUE_CHARS = 40
 /** Returns undefined for a command that no client sends. */
 export function clientRequestOf(run: Run, command: ParsedCommand): ClientRequest | undefined {
   if (!isClientCommand(command)) return undefined
-  const request = { client: clientOfCommand(run, command), f: typedNameOf(command) }
+  const whyCommand = builtInName(run.mode, 'why')
+  const request = { client: clientOfCommand(run, command), f: typedNameOf(command), ...(whyCommand !== 'why' && { whyCommand }) }
   if (!isDataCommand(command)) return request
   // The operand of a mode's own command may be encoded.
   const given = command.name === 'mode-data' ? null : operand(command)

@@ -1,9 +1,11 @@
 /** Guidance for new users: the welcome banner, the suggested next command, and the tip below the prompt. */
 
+import type { RecordedAnswer } from '../../events/event-types.ts'
 import { summariseVerdicts } from '../../events/history-verdicts.ts'
 import { isHeld, networkSidesOf } from '../../events/partition-sides.ts'
 import type { Scene } from '../../events/scene/scene.ts'
 import { type Offers, offersAll } from '../../lab/language/offers.ts'
+import { isDataError } from '../../protocol/data-errors.ts'
 import { isNode } from '../../protocol/endpoint-ids.ts'
 import { formatFaultTolerance } from '../../util/fault-tolerance-label.ts'
 import { wrapWords } from '../../util/text-width.ts'
@@ -96,6 +98,8 @@ export function ghostText({ line, cursor, history, at, search, choice }: EditorS
 }
 
 const FAULTS_BEFORE_CHAOS = 5
+/** The row of the tip is indented by two cells. */
+const MAX_TIP_CELLS = 78
 
 const VERDICT_TIPS = {
   valid: 'the store kept its guarantees',
@@ -135,7 +139,24 @@ function outageTip(scene: Scene): string {
 }
 
 /** Returns a tip on what to do next that fits in 80 columns, or an empty string. */
-export function tipText(scene: Scene, { checked, verdict }: TourProgress, offers: Offers = offersAll): string {
+export function tipText(scene: Scene, progress: TourProgress, offers: Offers = offersAll): string {
+  const tip = tipOnCluster(scene, progress, offers)
+  if (!hasJustFailed(scene)) return tip
+  const why = `"${scene.requests?.at(-1)?.whyCommand ?? 'why'}" explains this request`
+  if (tip === '') return why
+  if (why.length + tip.length + ' · '.length <= MAX_TIP_CELLS) return `${why} · ${tip}`
+  return scene.faults.length > 0 && scene.remedy === undefined ? `${why} · "recover" undoes everything` : why
+}
+
+/** Whether the user's latest command is a request that was not served. */
+function hasJustFailed({ commands, requests }: Scene): boolean {
+  const request = requests?.at(-1)
+  if (request === undefined || request.atNs !== commands.findLast(({ author }) => author === 'person')?.atNs) return false
+  const answer = request.answer as RecordedAnswer | null
+  return answer?.status === 'unknown' || (answer?.status === 'fail' && !isDataError(answer.code))
+}
+
+function tipOnCluster(scene: Scene, { checked, verdict }: TourProgress, offers: Offers): string {
   const { observed, predicted, faults, faultCount, banner } = scene
   if (observed === null) return ''
   if (scene.slowMotion?.speed === 0) return '"step" advances time · "pending" lists the messages · "drop N" drops one'

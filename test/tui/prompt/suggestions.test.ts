@@ -200,3 +200,29 @@ it('points to "why" if elections fail although a majority is up', () => {
   expect(tip('degraded')).toContain('"why election"')
   expect(tip('unhealthy')).not.toContain('why')
 })
+
+describe('the tip after a request', () => {
+  const tipAfter = (answer: object | null, later: readonly string[] = [], scene: Scene = broken): string => {
+    const request = { atNs: 1, text: 'put a 1', author: 'person', answer, client: 'c0', f: 'put', faultCount: 1 }
+    const commands = [request, ...later.map((author) => ({ atNs: 2, text: 'heal', author, answer: null }))]
+    return tipText({ ...scene, commands, requests: [request] }, fresh)
+  }
+  const timeout = { status: 'unknown', code: 'timeout' }
+
+  it('offers why if the request was not served, until the next command of the user', () => {
+    const offered = [
+      tipAfter(timeout),
+      tipAfter({ status: 'fail', code: 'no-quorum' }),
+      tipAfter(timeout, ['chaos']),
+      tipAfter(timeout, [], { ...broken, faults: [] }),
+    ]
+    for (const tip of offered) expect([tip.startsWith('"why"'), tip.length <= 78]).toEqual([true, true])
+    for (const tip of [
+      tipAfter(null),
+      tipAfter({ status: 'ok' }),
+      tipAfter({ status: 'fail', code: 'conflict' }),
+      tipAfter(timeout, ['person']),
+    ])
+      expect(tip).not.toContain('why')
+  })
+})
