@@ -3,7 +3,6 @@ import { formatHistoryTime } from '../../checkers/explain/value-format.ts'
 import type { LabEvent } from '../../events/event-types.ts'
 import { isClient } from '../../protocol/endpoint-ids.ts'
 import { leaderLabelsOf } from '../../protocol/leader-labels.ts'
-import type { EndpointId } from '../../protocol/machine.ts'
 import { groupBy } from '../../util/group-by.ts'
 import { showValue } from '../../util/quoted-text.ts'
 import { ellipsize } from '../../util/text-width.ts'
@@ -44,7 +43,7 @@ export async function explainRequest(record: RunRecord, request: ChosenRequest):
     ...span,
     title: titleOf(request),
     rows: foldMessages([...messages, ...hindered], faults, endNs),
-    events: isTroubled ? chooseEvents(record, request, recording === null ? null : reached) : [],
+    events: isTroubled ? chooseEvents(record, request, recording === null ? null : messages) : [],
     faults,
     time: hasTimes ? describeTime(divideTime(request, messages), request, faults) : null,
     gaps: gapsOf(recording, isInFlight),
@@ -92,14 +91,20 @@ function hinderedMeanwhile(
   })
 }
 
-/** Prefers the end of a process, a stall of the machine and a new leader. `reached` is null if the request's nodes are not known. */
-function chooseEvents({ events, mode }: RunRecord, { beginNs, endNs }: ChosenRequest, reached: readonly EndpointId[] | null): LabEvent[] {
+/** Prefers the end of a process, a stall of the machine and a new leader. `messages` is null in a mode that has none. */
+function chooseEvents(
+  { events, mode }: RunRecord,
+  { beginNs, endNs }: ChosenRequest,
+  messages: readonly RequestMessage[] | null,
+): LabEvent[] {
   const during = events.filter(({ time, text }) => text !== undefined && beginNs <= time && time <= endNs)
+  const isAfterRequestArrived = ({ node, time }: LabEvent): boolean =>
+    messages?.some(({ to, fate, left }) => to === node && fate === 'passed' && left <= time) ?? true
   const preferred = [
     during.find(({ type }) => type === 'exit'),
     during.find(({ type }) => type === 'stall'),
     during.findLast((event) => typeOfNodeEvent(event) === leaderLabelsOf(mode).event),
-    during.find(({ type, node }) => type === 'node' && (reached?.includes(String(node)) ?? true)),
+    during.find((event) => event.type === 'node' && isAfterRequestArrived(event)),
   ]
   return [...new Set(preferred.filter((event) => event !== undefined))].slice(0, MAX_EVENTS)
 }

@@ -46,8 +46,11 @@ export function foldMessages(
     })
   const byLink = merge(single, ({ from, to }) => `${from} ${to}`)
   // Later attempts at other nodes get a row of their own, so that the first row shows whom a process asked first.
-  const isLater = (row: MessageRow): boolean =>
-    byLink.some(({ from, label, atNs }) => from[0] === row.from[0] && label === row.label && atNs < row.atNs - TOGETHER_NS)
+  const isLater = (row: MessageRow): boolean => {
+    const first = byLink.find(({ from, label }) => from[0] === row.from[0] && label === row.label) ?? row
+    const isAfterAnswer = byLink.some(({ to, atNs }) => to[0] === row.from[0] && first.atNs < atNs && atNs < row.atNs)
+    return isAfterAnswer || row.atNs - first.atNs > TOGETHER_NS
+  }
   const bySender = merge(byLink, (row) => `${row.from} ${isLater(row)}`)
   // The replies of several nodes to one also share a row.
   return merge(bySender, (row) => (row.to.length === 1 ? `to ${row.to} ${isLater(row)}` : `from ${row.from} ${isLater(row)}`))

@@ -31,8 +31,12 @@ export function reasonOf(
   const ending = outcome === 'pending' ? `${client} is still waiting` : `${client} gave up`
   const withRemark = (text: string): string => (remark === undefined ? text : `${text}: ${remark}`)
 
-  if (lastReply !== undefined && (isServed || (!isTimeout && !sent.some(({ time }) => time > lastReply.left))))
-    return { code: 'answered', text: describeAnswer(request, lastReply, messages) }
+  if (lastReply !== undefined && (isServed || (!isTimeout && !sent.some(({ time }) => time > lastReply.left)))) {
+    const isWhole = recording?.isComplete === true && recording.hasAllBodies && !isHeldBack
+    const stayedAlone = isWhole && !isServed && messages.every(({ from, to }) => from === client || to === client)
+    const alone = stayedAlone && 'needed' in lastReply.fields ? `; ${lastReply.from} asked no other node for this request` : ''
+    return { code: 'answered', text: describeAnswer(request, lastReply, messages) + alone }
+  }
   if (recording?.isComplete !== true || (sent.length === 0 && (isHeldBack || outcome === 'pending'))) {
     const text = isTimeout
       ? `${ending}, and the record does not show more`

@@ -29,6 +29,7 @@ describe('a request', () => {
     ['dynamo', 'partition n1 | rest; put a 2 via=n1', 'answered', 'arrived lost', 'lost: partition n1 | n2 n3'],
     ['dynamo', 'link n1 | rest loss=100%; put a 2 via=n1', 'answered', 'arrived lost', 'loss=100%'],
     ['dynamo', 'cut n1 -> clients; put a 2 via=n1', 'answer-missed', 'arrived lost', 'lost: cut n1 -> c0'],
+    ['dynamo', 'kill n2 n3; wait 3s; get a via=n1', 'answered', 'arrived', 'asked no other node'],
     ['dynamo', 'isolate n1; put a 2 via=n1', 'not-delivered', 'lost', 'lost: isolate n1'],
     ['dynamo', 'disk n2 n3 full; put a 2 via=n1', 'answered', expect.stringContaining('arrived'), 'n2 n3 disk full'],
     ['dynamo', 'kill n3; wait 10s; restart n3; wait 10s; put a 2 via=n1', 'answered', 'arrived', 'faults   none'],
