@@ -46,18 +46,25 @@ export function divideTime({ client, beginNs, endNs }: ChosenRequest, all: reado
     add('answer', asked, toNs - sentNs)
   }
   let [place, untilNs, remaining] = [client, endNs, arrivals.length]
+  let sent: RequestMessage | undefined
   for (;;) {
-    remaining = arrivals.slice(0, remaining).findLastIndex(({ to, left }) => to === place && left <= untilNs)
+    remaining = arrivals.slice(0, remaining).findLastIndex((each) => each.to === place && each.left <= untilNs && mayCause(each, sent))
     const arrival = arrivals[remaining]
     const sinceNs = arrival?.left ?? beginNs
     if (place === client) addAtClient(sinceNs, untilNs)
     else add('node', [place], untilNs - sinceNs, missedBy(place, (sinceNs + untilNs) / 2, untilNs, all))
     if (arrival === undefined) break
     add('network', [], arrival.left - arrival.time)
+    sent = arrival
     place = arrival.from
     untilNs = arrival.time
   }
   return [...shares.values()].filter(({ ns }) => ns > 0).sort((a, b) => b.ns - a.ns)
+}
+
+/** A reply does not wait for the question of a third process, such as a client's retry at a node that is still syncing its log. */
+function mayCause(arrival: RequestMessage, sent: RequestMessage | undefined): boolean {
+  return sent?.isReply !== true || arrival.isReply || arrival.from === sent.to
 }
 
 /** Leaves out a message that was sent again while its receiver was still working on the first. */

@@ -57,6 +57,11 @@ describe('the time of a request', () => {
     expect(shares([request, copy(110), copy(450), ...end])).toEqual([['node', 'n2', 390], network, ['node', 'n1', 20]])
     expect(shares([request, copy(110, 'loss'), copy(450), ...end])).toEqual([['node', 'n1', 360], network, ['node', 'n2', 50]])
   })
+
+  it("stays with a slow node when the client's retry reaches that node too", () => {
+    const retry = [sent(300, 'c0>n2', { type: 'put', key: 'a', value: 'x', id: 'q2' }), sent(301, 'n2>c0', { type: 'refusal', re: 'q2' })]
+    expect(shares([request, copy(110), ...retry, sent(590, 'n2>n1', { type: 'ack' }), reply(600)])[0]).toEqual(['node', 'n2', 480])
+  })
 })
 
 it('a served request counts as answered even if its client sent more after the answer', () => {
