@@ -155,7 +155,9 @@ export class ProbedSuspicions implements Suspicions {
       this.#compareWithOther(tookUs, (excessUs) => {
         suspect.passed++
         suspect.excessUs += excessUs
-        if (suspect.excessUs > MAX_EXCESS_US) fail(IMPAIRED)
+        // If a trusted node is only as slow as another, the cluster is busy, and further probes would add to its load.
+        if (suspect.rank === TRUSTED && excessUs < 0) this.#suspects.delete(node)
+        else if (suspect.excessUs > MAX_EXCESS_US) fail(IMPAIRED)
         else next(PROBE_GAP_US)
       })
     })

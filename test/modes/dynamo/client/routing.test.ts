@@ -155,6 +155,14 @@ describe('a slow node', () => {
     expect(client.call('get', 'cart').node).toBe(chosen)
   })
 
+  test('costs one pair of probes if another node is as slow', () => {
+    const client = clientOf({})
+    client.delayUs = 60_000
+    client.call('get', 'cart')
+    client.run(5 * SECOND_US)
+    expect(client.probes).toHaveLength(2)
+  })
+
   test('is preferred to a silent one', () => {
     const client = clientOf({ [first]: 'dead' })
     client.control({ type: 'reach', nodes: [first, second, third] })
