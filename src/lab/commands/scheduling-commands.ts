@@ -9,10 +9,12 @@ import type { ParsedCommand, TimeCommand } from '../language/command-ast.ts'
 import { answerFormatOf, isClientCommand } from '../language/command-classification.ts'
 import { hasEffect } from '../language/command-effect.ts'
 import { builtInName } from '../language/commands/command-table.ts'
+import type { Repetition } from '../run/clients/request-log.ts'
 import type { Run } from '../run/run.ts'
 import { changeKindOf, scheduleChange } from './changes.ts'
 import type { CommandScope } from './command-context.ts'
 import { type CommandOutcome, fail, ok, refused, value } from './command-outcome.ts'
+import { clientOfCommand } from './transactions/open-transactions.ts'
 
 type AfterCommand = Extract<TimeCommand, { name: 'at' | 'after' }> & Pick<ParsedCommand, 'text'>
 type EveryCommand = Extract<TimeCommand, { name: 'every' }> & Pick<ParsedCommand, 'text'>
@@ -146,11 +148,19 @@ async function repeat(scope: CommandScope, { ms, times, command, text }: EveryCo
   const controller = session.schedule('every')
   const { signal } = controller
   const unschedule = announce(scope, text, command)
+  // The times come from the results, since reading a simulated clock changes the run.
+  const client = isClientCommand(command) ? clientOfCommand(run, command) : undefined
+  let repetition: Repetition | undefined
   for (let round = 0; !signal.aborted && (times === null || round < times); round++) {
     await run.clock.delay(ms, signal)
     unschedule()
     if (!signal.aborted) await runAndReport(scope, command, signal, runInner)
+    const first = round === 0 && client !== undefined && !signal.aborted ? run.requests.lastEndedOf(client) : undefined
+    if (client === undefined || first === undefined) continue
+    repetition = { client, fromNs: first.startNs }
+    run.requests.repetitions.push(repetition)
   }
+  if (repetition !== undefined) repetition.toNs = run.requests.lastEndedOf(repetition.client)?.endNs ?? repetition.fromNs
   session.endSchedule(controller)
 }
 

@@ -17,7 +17,7 @@ export function omittedSoFar(earlier: OmittedRequests | undefined, evaluation: C
 export function warnIfLatencyOmitted({ session, line }: CommandScope, { text }: Expectation, omitted: OmittedRequests | undefined): void {
   if (omitted === undefined) return
   const subject = omitted.variable === undefined ? 'it' : `$${omitted.variable}`
-  const advice = omitted.isEstimate ? 'Give the load a rate and claim due-latency' : 'Claim that figure'
+  const advice = omitted.isEstimate ? 'Use a load with a rate and claim due-latency' : 'Claim that figure'
   const why = `${subject} leaves out the requests that had to wait or failed. ${describeFigure(omitted)}`
   const message = `"${text}" holds only because ${why}. ${advice}, or put "mark" after the outage`
   session.warn({ code: 'omitted-latency', message, ...(line !== undefined && { line }) })
@@ -27,8 +27,8 @@ function describeFigure({ of, fullMs, unserved, isEstimate }: OmittedRequests): 
   const isBounded = Number.isFinite(fullMs)
   if (isEstimate)
     return isBounded
-      ? `At the rate that the load otherwise reached, ${of} would be about ${Math.round(fullMs)} ms`
-      : `At the rate that the load otherwise reached, so many would never be served that ${of} would break any limit`
+      ? `At the rate that the clients otherwise reached, ${of} would be about ${Math.round(fullMs)} ms`
+      : `At the rate that the clients otherwise reached, so many would never be served that ${of} would break any limit`
   if (isBounded) return `Counted from when each was due, due-latency(${of}) is ${fullMs.toFixed(1)} ms`
   return `With ${plural(unserved, 'request')} never served, due-latency(${of}) breaks any limit`
 }

@@ -177,8 +177,7 @@ function latency({ run, session }: CommandScope, { of, isFromDue }: LatencyFact)
   const value = latencyMs(waits, of)
   const silent = `${countOf(waits)} answers are too few to compute this latency; at least ${minSamplesOf(of)} are needed`
   if (value === null) return { of: name, value, silent }
-  if (!isFromDue) return { of: name, value, omission: omissionOfLatency(run, session.mark.ns, of, value) }
-  if (Number.isFinite(value)) return { of: name, value }
+  if (Number.isFinite(value)) return { of: name, value, omission: omissionOfLatency(run, session.mark.ns, of, value) }
   return { of: name, value, remark: `${countUnserved(waits)} of ${plural(countOf(waits), 'request')} never served` }
 }
 

@@ -10,7 +10,7 @@ export interface OmittedRequests {
   readonly unserved: number
   /** Whether all were served, and `fullMs` does not differ much from the latency. A calm load has such delays too. */
   readonly isSlight: boolean
-  /** Whether a load ran at `rate=max`, so that the due times are estimated. */
+  /** Whether a load ran at `rate=max` or `every` repeated a request, so that the due times are estimated. */
   readonly isEstimate: boolean
   /** The variable in which `let` stored the latency. */
   readonly variable?: string

@@ -5,10 +5,10 @@
 import { differsMuch } from '../../report/load-shortfall.ts'
 import type { LatencyName } from '../language/command-ast.ts'
 import type { Run } from '../run/run.ts'
+import { heldBackSince } from './closed-loop-gaps.ts'
 import { dueWaitsSince } from './due-waits.ts'
 import { countUnserved, latencyMs } from './latency-statistics.ts'
 import type { Omission, OmittedRequests } from './omission-types.ts'
-import { heldBackSince } from './unlimited-load-gaps.ts'
 
 /** A value with what it leaves out. */
 interface Measured<Value> {
@@ -19,12 +19,13 @@ interface Measured<Value> {
 /** Returns undefined if the omitted requests do not raise the latency `ms`. */
 export function omissionOfLatency(run: Run, sinceNs: number, of: LatencyName, ms: number): Omission | undefined {
   const { schedule } = run.load
-  const waits = [...dueWaitsSince(run.history.writtenEvents(), schedule, sinceNs), ...heldBackSince(run, sinceNs)]
+  const heldBack = heldBackSince(run, sinceNs)
+  const waits = [...dueWaitsSince(run.history.writtenEvents(), schedule, sinceNs), ...heldBack]
   const fullMs = latencyMs(waits, of)
   if (fullMs === null || fullMs <= ms) return undefined
   const unserved = countUnserved(waits)
   const isSlight = unserved === 0 && !differsMuch(ms, fullMs)
-  const cause = { of, fullMs, unserved, isSlight, isEstimate: schedule.wasUnlimitedSince(sinceNs) }
+  const cause = { of, fullMs, unserved, isSlight, isEstimate: heldBack.length > 0 || schedule.wasUnlimitedSince(sinceNs) }
   return { lowest: { value: ms, cause }, highest: { value: fullMs, cause } }
 }
 

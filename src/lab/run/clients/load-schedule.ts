@@ -61,6 +61,10 @@ export class LoadSchedule {
     return this.periodsSince(sinceNs).some(({ rate }) => rate === 0)
   }
 
+  get unlimitedPeriods(): readonly Readonly<RatePeriod>[] {
+    return this.#periods.filter(({ rate }) => rate === 0)
+  }
+
   /** Returns when the request was due that was sent at this time. */
   dueNsOf(startNs: number): number {
     return this.#dueByStart.get(startNs) ?? startNs

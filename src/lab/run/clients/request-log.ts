@@ -1,4 +1,4 @@
-/** The user's latest requests, for `why`. Unlike the history, it has the reasons in their results, and does not wait for the load's thread. */
+/** The user's latest requests, for `why` and for latencies. Unlike the history, it has the reasons in their results, and does not wait for the load's thread. */
 import type { OperationRequest } from '../../../history/event-types.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { TailBuffer } from '../../../util/tail-buffer.ts'
@@ -15,15 +15,28 @@ export interface LoggedRequest {
   result: TimedResult | null
 }
 
+/** The time in which `every` repeated a request. */
+export interface Repetition {
+  readonly client: EndpointId
+  readonly fromNs: number
+  /** Absent while it goes on. */
+  toNs?: number
+}
+
 export class RequestLog {
   readonly #requests = new TailBuffer<LoggedRequest>(MAX_REQUESTS)
   /** A time shortly before the latest load began; 0 if none has. */
   loadBeginNs = 0
+  readonly repetitions: Repetition[] = []
 
   begin(client: EndpointId, request: OperationRequest, givenNs: number): LoggedRequest {
     const logged: LoggedRequest = { client, request, givenNs, result: null }
     this.#requests.push(logged)
     return logged
+  }
+
+  lastEndedOf(client: EndpointId): TimedResult | undefined {
+    return this.all.findLast((logged) => logged.client === client && logged.result !== null)?.result ?? undefined
   }
 
   /** Oldest first. */
