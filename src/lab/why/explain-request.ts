@@ -1,8 +1,11 @@
 /** Explains one request from the record of its run. */
+
 import { formatHistoryTime } from '../../checkers/explain/value-format.ts'
 import type { LabEvent } from '../../events/event-types.ts'
-import { isClient } from '../../protocol/endpoint-ids.ts'
+import type { TimeSpan } from '../../network/types.ts'
+import { isClient, isNode } from '../../protocol/endpoint-ids.ts'
 import { leaderLabelsOf } from '../../protocol/leader-labels.ts'
+import type { EndpointId } from '../../protocol/machine.ts'
 import { groupBy } from '../../util/group-by.ts'
 import { showValue } from '../../util/quoted-text.ts'
 import { ellipsize } from '../../util/text-width.ts'
@@ -38,7 +41,9 @@ export async function explainRequest(record: RunRecord, request: ChosenRequest):
   const isInFlight = !isServed && mayBeInFlight(record, span, [client, ...reached])
   const hasTimes = recording?.isComplete === true && messages.length > 0
   const wasPassedOn = messages.some(({ from, to, isCertain }) => isCertain && from !== client && to !== client)
-  const hindered = isTroubled && !wasPassedOn ? hinderedMeanwhile(request, messages, all, faults) : []
+  // A damaged datagram has no readable contents, so the search for the request's messages cannot find it.
+  const unrelated = wasPassedOn ? all.filter(({ fate }) => fate === 'corrupt') : all
+  const hindered = isTroubled ? hinderedMeanwhile(request, messages, unrelated, faults) : []
   return {
     ...span,
     title: titleOf(request),
@@ -47,8 +52,14 @@ export async function explainRequest(record: RunRecord, request: ChosenRequest):
     faults,
     time: hasTimes ? describeTime(divideTime(request, messages), request, faults) : null,
     gaps: gapsOf(recording, isInFlight),
-    reason: reasonOf(request, messages, recording, isInFlight),
+    reason: reasonOf(request, messages, recording, isInFlight, cutOffFrom(record, client, span)),
   }
+}
+
+/** Returns the nodes that a fault had cut off from the client, in either direction. */
+function cutOffFrom({ endpoints, faultsBetween }: RunRecord, client: EndpointId, { fromNs, toNs }: TimeSpan): EndpointId[] {
+  const cuts = faultsBetween(fromNs, toNs).flatMap(({ fault }) => ('node' in fault || !fault.effects.includes('cut') ? [] : [fault]))
+  return endpoints.filter((id) => isNode(id) && cuts.some(({ covers }) => covers(client, id) || covers(id, client)))
 }
 
 function titleOf({ client, f, key, value, via, beginNs, endNs, outcome, code }: ChosenRequest): string {

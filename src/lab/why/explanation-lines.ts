@@ -101,7 +101,7 @@ function faultTexts({ faults, fromNs, toNs }: Explanation): string[] {
     const begin = period.fromNs > fromNs ? [`from ${formatSpan(period.fromNs - fromNs)}`] : []
     const end = period.toNs <= toNs ? [`until ${formatSpan(period.toNs - fromNs)}`] : []
     const whole = [...begin, ...end].join(' ') || 'throughout'
-    return period.toNs > toNs && Number.isFinite(period.toNs) ? `${whole}; it has ended since` : whole
+    return period.toNs > toNs && Number.isFinite(period.toNs) ? `${whole} (this fault is over now)` : whole
   }
   const ordered = faults.toSorted((a, b) => Number(a.toNs < fromNs) - Number(b.toNs < fromNs))
   const groups = groupBy(ordered, (period) => `${nameOf(period)}, ${whenOf(period)}`)

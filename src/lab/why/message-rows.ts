@@ -52,8 +52,11 @@ export function foldMessages(
     return isAfterAnswer || row.atNs - first.atNs > TOGETHER_NS
   }
   const bySender = merge(byLink, (row) => `${row.from} ${isLater(row)}`)
-  // The replies of several nodes to one also share a row.
-  return merge(bySender, (row) => (row.to.length === 1 ? `to ${row.to} ${isLater(row)}` : `from ${row.from} ${isLater(row)}`))
+  // The replies of several nodes to one also share a row, unless one of them came later.
+  const firstNsOf = (row: MessageRow): number =>
+    bySender.find(({ to, label, atNs }) => `${to}` === `${row.to}` && label === row.label && row.atNs - atNs <= TOGETHER_NS)?.atNs ??
+    row.atNs
+  return merge(bySender, (row) => (row.to.length === 1 ? `to ${row.to} ${firstNsOf(row)}` : `from ${row.from} ${isLater(row)}`))
 }
 
 /** Keeps the order of the rows, which is that of their time. */

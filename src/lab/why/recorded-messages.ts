@@ -68,14 +68,14 @@ function toRecorded(mode: Pick<Mode, 'display'>, record: TraceRecord, message: M
     fate: damaged && record.fate === 'passed' ? 'corrupt' : record.fate,
     body: isWhole ? JSON.stringify(fields) : '',
     fields,
-    label: labelOf(messageLabel(mode, readable.type), fields),
+    label: labelOf(mode, readable.type, fields),
     ...(isRoutineMessage(mode, from, to, message) && { isRoutine: true }),
   }
 }
 
 /** The runtime's own messages in a user's protocol begin with `$`. */
-function labelOf(type: string, { code, granted }: Fields): string {
-  const name = type.replace(/^\$/, '')
+function labelOf(mode: Pick<Mode, 'display'>, type: string, { code, granted }: Fields): string {
+  const name = messageLabel(mode, type).replace(/^\$/, '')
   if (typeof granted === 'boolean') return `${name} ${granted ? 'yes' : 'no'}`
-  return typeof code === 'string' ? `${name} ${code}` : name
+  return typeof code === 'string' ? `${name} ${messageLabel(mode, code)}` : name
 }

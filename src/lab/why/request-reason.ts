@@ -1,5 +1,7 @@
 /** Words the reason for a request's outcome, from its messages and the client's own result. */
+
 import { isClient } from '../../protocol/endpoint-ids.ts'
+import type { EndpointId } from '../../protocol/machine.ts'
 import { groupBy } from '../../util/group-by.ts'
 import { plural } from '../../util/plural.ts'
 import type { MessageRecording } from './recorded-messages.ts'
@@ -21,6 +23,7 @@ export function reasonOf(
   messages: readonly RequestMessage[],
   recording: MessageRecording | null,
   isHeldBack: boolean,
+  cutOff: readonly EndpointId[] = [],
 ): Reason {
   const { client, endNs, outcome, code, remark, isServed } = request
   const sent = messages.filter(({ from }) => from === client)
@@ -43,7 +46,10 @@ export function reasonOf(
       : `the request ${outcome === 'ok' ? 'was served' : `ended with ${code ?? outcome}`}`
     return { code: 'unrecorded', text: withRemark(text) }
   }
-  if (sent.length === 0) return { code: 'not-sent', text: withRemark(`${client} sent no message`) }
+  if (sent.length === 0) {
+    const cause = cutOff.length === 0 ? '' : `; the lab lets it send none to ${listIds(cutOff)} while that link is cut`
+    return { code: 'not-sent', text: withRemark(`${client} sent no message${cause}`) }
+  }
   if (isServed) return { code: 'unanswered', text: withRemark(`${client} ended the request itself, without an answer`) }
   const delivered = sent.filter(isInTime)
   if (delivered.length === 0)

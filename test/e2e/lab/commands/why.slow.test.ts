@@ -11,7 +11,7 @@ const CHAIN = join(ROOT, 'examples/chain.ts')
 
 /** Returns the answer to the last line. */
 function answerAfter(mode: string, lines: string) {
-  return withRun({ mode, settings: { nodes: '3' } }, async (run) => {
+  return withRun({ mode, settings: { nodes: mode === 'pbft' ? '4' : '3' } }, async (run) => {
     const answers = []
     for (const line of lines.split('; ')) answers.push(await give(run, line))
     return answers.at(-1)
@@ -30,6 +30,9 @@ describe('a request', () => {
     ['dynamo', 'link n1 | rest loss=100%; put a 2 via=n1', 'answered', 'arrived lost', 'loss=100%'],
     ['dynamo', 'cut n1 -> clients; put a 2 via=n1', 'answer-missed', 'arrived lost', 'lost: cut n1 -> c0'],
     ['dynamo', 'kill n2 n3; wait 3s; get a via=n1', 'answered', 'arrived', 'asked no other node'],
+    ['dynamo', 'link n1 -> n2 n3 corrupt=100%; put a 2 via=n1', 'answered', 'arrived', 'lost: link'],
+    ['dynamo', 'disk n3 slow=200ms; put a 2 w=3 via=n1', 'answered', 'arrived', ' n3 -> n1: replicated'],
+    ['pbft', 'isolate n1; put a 2 via=n1 timeout=100ms', 'not-sent', '', 'none to n1'],
     ['dynamo', 'isolate n1; put a 2 via=n1', 'not-delivered', 'lost', 'lost: isolate n1'],
     ['dynamo', 'disk n2 n3 full; put a 2 via=n1', 'answered', expect.stringContaining('arrived'), 'n2 n3 disk full'],
     ['dynamo', 'kill n3; wait 10s; restart n3; wait 10s; put a 2 via=n1', 'answered', 'arrived', 'faults   none'],
