@@ -26,6 +26,8 @@ type Rank = typeof TRUSTED | typeof IMPAIRED | typeof SILENT
 
 interface Suspect {
   rank: Rank
+  /** The length of a series. */
+  readonly probes: number
   /** The probes of the current series that the node has passed. */
   passed: number
   /** How much longer these probes took than those of other nodes allow. */
@@ -34,6 +36,13 @@ interface Suspect {
 
 /** A node whose links lose 40 % of the datagrams passes one probe in 59 % of the tries, and a whole series in 0.5 %. */
 const PROBES_PER_SERIES = 10
+/**
+ * A lighter loss often passes a series. So if a node gives a slow reply soon after it has passed one, its next series is this many times as
+ * long, up to a limit.
+ */
+const RELAPSE_FACTOR = 4
+const RELAPSE_US = 20 * SECOND
+const MAX_PROBES_PER_SERIES = 160
 const PROBE_GAP_US = 50 * MS
 /** A failed series is repeated after this time, counted from its last probe. */
 const RETRY_US = 1 * SECOND
@@ -51,6 +60,8 @@ export class ProbedSuspicions implements Suspicions {
   readonly #host: ProbingHost
   /** Each entry has one probe or timer pending, which ends the entry or leads to the next probe. */
   readonly #suspects = new Map<EndpointId, Suspect>()
+  /** The series that each node passed last. */
+  readonly #passed = new Map<EndpointId, { readonly probes: number; readonly atUs: number }>()
   #averageUs = 0
   #heedsSlowRepliesFromUs = 0
 
@@ -89,7 +100,9 @@ export class ProbedSuspicions implements Suspicions {
     this.#averageUs += SAMPLE_WEIGHT * (latencyUs - this.#averageUs)
     if (!isSlow || nowUs < this.#heedsSlowRepliesFromUs || this.#suspects.has(node)) return
     this.#heedsSlowRepliesFromUs = nowUs + SLOW_REPLY_PAUSE_US
-    this.#suspect(node, TRUSTED)
+    const last = this.#passed.get(node)
+    const isRelapse = last !== undefined && nowUs - last.atUs < RELAPSE_US
+    this.#suspect(node, TRUSTED, isRelapse ? Math.min(RELAPSE_FACTOR * last.probes, MAX_PROBES_PER_SERIES) : PROBES_PER_SERIES)
   }
 
   /** Probes the other replicas first, because a write that is sent to a dead node would turn a certain refusal into an unknown outcome. */
@@ -123,13 +136,13 @@ export class ProbedSuspicions implements Suspicions {
     return this.#suspects.get(node)?.rank ?? TRUSTED
   }
 
-  #suspect(node: EndpointId, rank: Rank): void {
+  #suspect(node: EndpointId, rank: Rank, probes = PROBES_PER_SERIES): void {
     const known = this.#suspects.get(node)
     if (known !== undefined) {
       restartSeries(known, rank)
       return
     }
-    const suspect: Suspect = { rank, passed: 0, excessUs: 0 }
+    const suspect: Suspect = { rank, probes, passed: 0, excessUs: 0 }
     this.#suspects.set(node, suspect)
     this.#test(node, suspect)
   }
@@ -137,7 +150,9 @@ export class ProbedSuspicions implements Suspicions {
   /** Sends the next probe of a series. */
   #test(node: EndpointId, suspect: Suspect): void {
     const { timers, nodes } = this.#host
-    if (suspect.passed === PROBES_PER_SERIES || !nodes().includes(node)) {
+    const hasPassed = suspect.passed === suspect.probes
+    if (hasPassed) this.#passed.set(node, { probes: suspect.probes, atUs: timers.nowUs })
+    if (hasPassed || !nodes().includes(node)) {
       this.#suspects.delete(node)
       return
     }

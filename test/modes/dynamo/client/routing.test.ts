@@ -155,6 +155,17 @@ describe('a slow node', () => {
     expect(client.call('get', 'cart').node).toBe(chosen)
   })
 
+  test('is avoided if only one in 25 of its replies is slow', () => {
+    const client = clientOf({})
+    let replies = 0
+    client.delayOf = (node) => (node === first && ++replies % 25 === 0 ? 300_000 : 1_000)
+    const nodes = Array.from({ length: 400 }, () => {
+      client.run(50_000)
+      return client.call('get', 'cart').node
+    })
+    expect(new Set(nodes.slice(200))).toEqual(new Set([second]))
+  })
+
   test('costs one pair of probes if another node is as slow', () => {
     const client = clientOf({})
     client.delayUs = 60_000
