@@ -31,6 +31,7 @@ const HARMLESS = {
   },
   'it is never changed': {
     'checkers/execution/indeterminate.ts': ['NONE'],
+    'modes/dynamo/client/client.ts': ['NO_SUSPICIONS'],
     'modes/dynamo/transfer/incomplete-partitions.ts': ['NONE_MERGED'],
     'runtime/node/logical-clock.ts': ['EMPTY_VECTOR'],
     'runtime/process/disk/zero-fill.ts': ['ZERO_PAGE'],
@@ -68,6 +69,7 @@ const HARMLESS = {
   'only the real computer, the simulator or the model checker sets it': {
     'util/io/macos.ts': ['current', 'sampled', 'nextSampleMs'],
     'util/io/input-files.ts': ['listener'],
+    'util/user-callbacks.ts': ['timers'],
     'lab/attach/attach-server.ts': ['ownSockets', 'labCount'],
     'lab/run/recording/run-folder.ts': ['folderCount'],
     'protocol/situations.ts': ['observer'],

@@ -126,7 +126,7 @@ describe('a lab in Dynamo mode', () => {
     expect(() => lab.parse('lock printer')).toThrow(
       '"lock" needs another mode (raft): in dynamo mode, two clients could get the same lock during a network partition',
     )
-    expect(() => lab.parse('expect term = 1')).toThrow('"term" needs another mode (raft)')
+    expect(() => lab.parse('expect term = 1')).toThrow('"term" needs another mode (raft, sharded)')
     expect(() => lab.parse('kill b0')).not.toThrow()
     expect(await say(lab, 'kill b0')).toBe('refused: there is no b0 under these settings')
   })
