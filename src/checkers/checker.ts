@@ -88,6 +88,8 @@ export interface CheckLimits {
   readonly timeMs: number
   /** Maximum number of search states held in memory. When it is exceeded, the verdict is `unknown`. */
   readonly configurations: number
+  /** The moves that one search of `execution/search.ts` may try, in place of its default. Tests set it, to see a search give up. */
+  readonly moves?: number
 }
 
 /**

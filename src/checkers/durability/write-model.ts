@@ -1,7 +1,7 @@
 /** The sequential model of `nothing-lost`: a key whose writes answer nothing, and whose last read is the only observation. */
 import type Big from 'big.js'
 import { Grouper, type Interchangeable, Spent } from '../execution/indeterminate.ts'
-import { type Model, type Moment, type Move, searchExecution } from '../execution/search.ts'
+import { type Moment, type Move, type MoveChooser, searchExecution } from '../execution/search.ts'
 import { applyUpdate } from '../linearizability/computed-values.ts'
 import type { KvOperation, RegisterValue } from '../linearizability/register-model.ts'
 import {
@@ -34,7 +34,7 @@ export function searchWrites(writes: LastWrites, copies: Copies): Fit {
   return outcome.isExhaustive ? 'no' : 'gave-up'
 }
 
-class WriteModel implements Model<KeyState, KvOperation> {
+class WriteModel implements MoveChooser<KeyState, KvOperation, null> {
   readonly initial: KeyState
   readonly #writes: LastWrites
   readonly #indeterminate: readonly Interchangeable<KvOperation>[]
@@ -80,7 +80,7 @@ class WriteModel implements Model<KeyState, KvOperation> {
     return `=${this.#areAppends ? value.length : value}`
   }
 
-  *moves(state: KeyState, { pending, now }: Moment<KvOperation>): Iterable<Move<KeyState, KvOperation>> {
+  *moves(state: KeyState, { pending, now }: Moment<KvOperation>): Iterable<Move<KeyState, KvOperation, null>> {
     const { value, spent } = state
     const { read } = this.#writes
     if (value === READ) return yield { step: pending[0], state }
@@ -94,11 +94,11 @@ class WriteModel implements Model<KeyState, KvOperation> {
     for (const group of [...this.#indeterminate, ...seconds]) {
       const write = spent.nextOf(group, now)
       const next = write === undefined ? DEAD_END : this.#apply(value, write)
-      if (next !== DEAD_END && next !== value) yield { step: null, state: { value: next, spent: spent.with(group) } }
+      if (next !== DEAD_END && next !== value) yield { step: null, assumed: null, state: { value: next, spent: spent.with(group) } }
     }
     for (const change of this.#repeatable) {
       const next = change.begin < now ? this.#apply(value, change) : DEAD_END
-      if (next !== DEAD_END) yield { step: null, state: { value: next, spent } }
+      if (next !== DEAD_END) yield { step: null, assumed: null, state: { value: next, spent } }
     }
   }
 

@@ -3,7 +3,7 @@ import { isEarlierWrite } from '../../history/earlier-run-writes.ts'
 import type { HistoryOperation } from '../../history/operation-pairing.ts'
 import { processLabel } from '../../history/process-label.ts'
 import { Grouper, type Interchangeable, Spent } from '../execution/indeterminate.ts'
-import type { Model, Moment, Move } from '../execution/search.ts'
+import type { Moment, Move, MoveChooser } from '../execution/search.ts'
 import { clientNameOf } from '../explain/value-format.ts'
 import { CLOCK_TICK_MS, type LockStep, leaseMsOf, namedHolderOf, requestMsOf } from './lock-steps.ts'
 
@@ -28,9 +28,9 @@ export interface LockState {
 
 const NEW_LOCK: LockState = { token: 0, holder: null, fromMs: 0, untilMs: ALWAYS, latestUntilMs: NEVER, nowMs: 0, spent: Spent.NONE }
 
-type LockMove = Move<LockState, LockStep>
+type LockMove = Move<LockState, LockStep, null>
 
-export class LockModel implements Model<LockState, LockStep> {
+export class LockModel implements MoveChooser<LockState, LockStep, null> {
   readonly initial = NEW_LOCK
   readonly #indeterminate: readonly Interchangeable[]
   readonly #hasEarlierLease: boolean
@@ -55,7 +55,7 @@ export class LockModel implements Model<LockState, LockStep> {
     for (const step of pending.filter(({ token }) => token === lowest)) {
       const next = apply(state, step)
       if (next !== null && !isTooLate(next, pending)) yield { step, state: next }
-      else for (const prepared of this.#prepare(state, step, now)) yield { step: null, state: prepared }
+      else for (const prepared of this.#prepare(state, step, now)) yield { step: null, assumed: null, state: prepared }
     }
   }
 

@@ -4,7 +4,7 @@ import { durationMsOf } from '../../../models/operations.ts'
 import { mixHash } from '../../../util/mix-hash.ts'
 import { Grouper, type Interchangeable, Spent } from '../../execution/indeterminate.ts'
 import { type PersistentHeap, withItem, withoutFirst } from '../../execution/persistent-heap.ts'
-import type { Model, Moment, Move } from '../../execution/search.ts'
+import type { Moment, Move, MoveChooser } from '../../execution/search.ts'
 import { type Job, provenAt, type QueueHistory } from './job-histories.ts'
 import { type JobStep, jobStepsOf, NEVER, type Observation, observationsOf, type QueueStep, urgencyOf } from './job-steps.ts'
 
@@ -26,10 +26,10 @@ export interface QueueState {
   readonly spent: Spent
 }
 
-type QueueMove = Move<QueueState, QueueStep>
+type QueueMove = Move<QueueState, QueueStep, null>
 type QueueMoment = Moment<QueueStep>
 
-export class QueueModel implements Model<QueueState, QueueStep> {
+export class QueueModel implements MoveChooser<QueueState, QueueStep, null> {
   readonly initial: QueueState = { length: 0, free: null, hidden: 0, issued: [], missing: null, missingSince: -1, spent: Spent.NONE }
   /** The steps that every execution must apply. */
   readonly steps: readonly QueueStep[]
@@ -83,7 +83,7 @@ export class QueueModel implements Model<QueueState, QueueStep> {
       const push = state.spent.nextOf(group, moment.now)
       if (push === undefined) continue
       const free = isEarlierWrite(push.invoke) ? state.free : withItem(state.free, -NEVER, null)
-      yield { step: null, state: { ...state, length: state.length + 1, free, spent: state.spent.with(group) } }
+      yield { step: null, assumed: null, state: { ...state, length: state.length + 1, free, spent: state.spent.with(group) } }
     }
   }
 
@@ -103,6 +103,7 @@ export class QueueModel implements Model<QueueState, QueueStep> {
       const isLast = hidden !== null && hidden.next === undefined
       yield {
         step: null,
+        assumed: null,
         state: {
           length: state.length,
           free: withItem(withoutFirst(state.free), freeMs, hidden),
@@ -124,7 +125,7 @@ export class QueueModel implements Model<QueueState, QueueStep> {
     const issued = state.issued.filter((step) => step !== goal)
     if (state.issued.length - issued.length < guessedReceipts) return yield* this.#issueReceipt(state, goal, moment)
     yield {
-      step: group === undefined ? goal : null,
+      ...(group === undefined ? { step: goal } : { step: null, assumed: null }),
       state: {
         ...state,
         length: state.length + Number(kind === 'push') - Number(kind === 'done'),
@@ -138,7 +139,7 @@ export class QueueModel implements Model<QueueState, QueueStep> {
   *#issueReceipt(state: QueueState, done: JobStep, { now }: QueueMoment): Iterable<QueueMove> {
     for (const group of this.#takes) {
       if (state.spent.nextOf(group, now) === undefined) continue
-      yield { step: null, state: { ...state, issued: [...state.issued, done], spent: state.spent.with(group) } }
+      yield { step: null, assumed: null, state: { ...state, issued: [...state.issued, done], spent: state.spent.with(group) } }
     }
   }
 }
