@@ -1,7 +1,11 @@
-import { expect, test } from 'vitest'
+import { describe, expect, test, vi } from 'vitest'
+import { REPLAY_MISMATCH } from '../../src/checkers/execution/replay.ts'
 import { historyFileModels } from '../../src/checkers/history-files/checkers-by-model.ts'
+import { queueModel } from '../../src/checkers/queues/jobs/queue-model.ts'
+import { QueueMoves } from '../../src/checkers/queues/jobs/queue-moves.ts'
 import { queueChecker } from '../../src/checkers/queues/queue.ts'
 import type { HistoryEvent } from '../../src/history/event-types.ts'
+import { pairOperations } from '../../src/history/operation-pairing.ts'
 import type { ResultFacts } from '../../src/protocol/machine.ts'
 
 const LIMITS = { timeMs: Number.POSITIVE_INFINITY, configurations: 100_000 }
@@ -28,7 +32,10 @@ const done = (at: number, receipt: string, type: 'ok' | 'info' = 'ok'): Told => 
   return { client: 'c1', f: 'done', value: receipt, at, type, facts: { atMs: at, job: Number(receipt.split('.')[0]) } }
 }
 
-function verdict(...told: readonly Told[]) {
+const length = (at: number, jobs: number): Told => ({ client: 'c0', f: 'queue', value: null, at, facts: { atMs: at, jobs } })
+const lost = (told: Told): Told => ({ ...told, type: 'info' })
+
+function eventsOf(told: readonly Told[]): HistoryEvent[] {
   const events = told.flatMap(({ at, end = at + 1, type = 'ok', facts, ...asked }, process): HistoryEvent[] => {
     const base = { process, key: 'jobs', ...asked }
     const more = facts === undefined || type === 'info' ? {} : { facts }
@@ -37,7 +44,11 @@ function verdict(...told: readonly Told[]) {
       { ...base, ...more, type, time: end * 1e6 },
     ]
   })
-  events.sort((a, b) => a.time - b.time)
+  return events.sort((a, b) => a.time - b.time)
+}
+
+function verdict(...told: readonly Told[]) {
+  const events = eventsOf(told)
   const inLab = queueChecker.check(events, LIMITS)
   expect(historyFileModels.get('queue')?.check(events, LIMITS), 'the verdict on the file of the run').toEqual(inLab)
   return inLab
@@ -95,7 +106,7 @@ test.each([
 test('a listing shows a lost job that a push of unknown outcome hides in the length', () => {
   const judged = (listing) =>
     verdict(push(1, 1), { ...push(3, 2), type: 'info' }, { client: 'c0', f: 'queue', value: null, at: 9, facts: { jobs: 1, ...listing } })
-  expect(judged({})).toMatchObject({ verdict: 'valid', notRuledOut: expect.anything() })
+  expect(judged({})).toMatchObject({ verdict: 'unknown' })
   expect(judged({ ids: '2' }).verdict).toBe('invalid')
   expect(judged({ ids: '1' }).verdict).toBe('valid')
   expect(judged({ ids: '1' })).not.toHaveProperty('notRuledOut')
@@ -164,4 +175,70 @@ test('a take of unknown outcome may hide a job from two empty takes that overlap
   const first = [push(0, 1), { ...lostTake(2), value: '3ms' }, { ...take(4, 'c1', '1.1', 7), end: 6 }]
   const empty = [5, 7].map((at) => ({ ...none(8), at, end: at + 4 }))
   expect(verdict(...first, ...empty, take(12, 'c1', '1.3', 20)).verdict).toBe('valid')
+})
+
+describe('jobs that only a length shows', () => {
+  const taken = [push(1, 1), push(3, 2), take(5, 'c1', '1.1', 1_005)]
+  test.each([
+    ['a push of unknown outcome may stand in for one', [push(1, 1), lost(push(3, 2)), length(9, 1)], 'unknown'],
+    ['a done of unknown outcome may have left its job in place of one', [...taken, done(7, '1.1', 'info'), length(9, 1)], 'unknown'],
+    ['the length counts every possible job', [push(1, 1), lost(push(3, 2)), length(9, 2)], 'valid'],
+    ['every request was answered', [...taken, done(7, '1.1'), length(9, 1)], 'valid'],
+    ['a drain finds the job', [push(1, 1), lost(push(3, 2)), take(5, 'c1', '1.1', 1_005), done(7, '1.1'), length(9, 0)], 'valid'],
+    ['a drain finds the other', [push(1, 1), lost(push(3, 2)), take(5, 'c1', '2.1', 1_005), done(7, '2.1'), length(9, 0)], 'invalid'],
+  ])('%s', (_, told, expected) => {
+    expect(verdict(...told).verdict).toBe(expected)
+  })
+})
+
+describe('a length that only the search refutes', () => {
+  const events = eventsOf([push(1, 1), lost(push(3, 2)), length(5, 2), length(7, 1), take(9, 'c1', '1.1', 1_009), done(11, '1.1')])
+
+  test('is invalid, and unknown if the search gives up', () => {
+    const verdicts = [undefined, 0, 1].map((moves) => queueChecker.check(events, { ...LIMITS, moves }).verdict)
+    expect(verdicts).toEqual(['invalid', 'unknown', 'unknown'])
+  })
+
+  test('does not pass if the search takes a wrong shortcut', () => {
+    const anyMove = vi.spyOn(QueueMoves.prototype, 'moves').mockImplementation((state, { pending: [step] }) => [{ step, state }])
+    const { verdict, kind } = queueChecker.check(events, LIMITS)
+    anyMove.mockRestore()
+    expect({ verdict, kind }).toEqual({ verdict: 'unknown', kind: REPLAY_MISMATCH })
+  })
+})
+
+describe('the model of a queue', () => {
+  /** Applies the operations in their order. One of unknown outcome concerns job 1. */
+  function allows(told: readonly Told[], hasBounds: boolean): boolean {
+    const model = queueModel({ hasBounds, mayHaveBounds: hasBounds })
+    let states = [model.initial()]
+    for (const operation of pairOperations(eventsOf(told)))
+      states = states.flatMap((state) => model.step(state, { operation, assumedJob: 1 }))
+    return states.some((state) => model.mayEnd(state))
+  }
+  const first = take(5, 'c1', '1.1', 105)
+  const second = take(200, 'c2', '1.2', 300)
+
+  test.each([
+    ['a redelivery after the lease', [first, none(50), second, done(210, '1.2'), length(220, 0)], true, true],
+    ['a second job with one id', [push(3, 1)], false, false],
+    ['a job that nobody pushed', [take(5, 'c1', '2.1', 105)], false, false],
+    ['a delivery within a lease', [first, take(50, 'c2', '1.2', 150)], false, false],
+    ['a receipt given twice', [first, take(200, 'c2', '1.1', 300)], false, false],
+    ['a delivery after the done', [first, done(9, '1.1'), second], false, false],
+    ['a wrong length', [length(5, 0)], false, false],
+    ['an empty take beside a free job', [first, none(150)], false, false],
+    ['the same, if the job comes later', [first, none(150), second], false, true],
+    ['an old receipt', [first, second, done(210, '1.1')], false, true],
+    ['a second done', [first, done(9, '1.1'), done(12, '1.1')], false, true],
+    ['a receipt that nobody got', [first, done(9, '1.2')], false, false],
+    ['the receipt of a take of unknown outcome', [lost(first), done(9, '1.1')], true, true],
+    ['two such receipts of one take', [lost(first), done(9, '1.1'), done(12, '1.2')], false, false],
+    ['a receipt that such a take has voided', [first, lost(second), done(210, '1.1')], false, true],
+    ['a job that such a take hides for its second', [lost(first), none(50), none(1_000)], true, true],
+    ['a job that it hides for half a second more', [lost(first), none(50), none(1_550)], false, true],
+    ['a job that it hides for longer', [lost(first), none(50), none(2_500)], false, false],
+  ])('%s', (_, told, withTimes, withBounds) => {
+    expect([false, true].map((hasBounds) => allows([push(1, 1), ...told], hasBounds))).toEqual([withTimes, withBounds])
+  })
 })

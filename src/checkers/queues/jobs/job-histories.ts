@@ -31,12 +31,15 @@ export interface QueueHistory {
   readonly jobs: readonly Job[]
   /** The pushes of unknown outcome that made none of `jobs`. */
   readonly unseenPushes: readonly HistoryOperation[]
+  /** The takes of unknown outcome, and the further copies of a take without a request number, which may arrive after its answer. */
   readonly indeterminateTakes: readonly HistoryOperation[]
   readonly emptyTakes: readonly HistoryOperation[]
   /** The answered `queue` operations. */
   readonly lengths: readonly HistoryOperation[]
   /** Whether the times are only bounds, because the service reports none. */
   readonly hasBounds: boolean
+  /** Whether they may be bounds. Only a delivery shows that the times are the service's own. */
+  readonly mayHaveBounds: boolean
   /** Whether the queue is from an earlier run, whose deliveries are not in the history. */
   readonly isResumed: boolean
 }
@@ -45,22 +48,32 @@ export function queueHistoryOf(operations: readonly HistoryOperation[]): QueueHi
   const jobs = jobsOf(operations)
   const select = (kind: string, wanted: string): HistoryOperation[] =>
     operations.filter(({ f, outcome }) => f === kind && outcome === wanted)
+  const hasBounds = operations.some((operation) => factOf(operation, 'freeMs') !== undefined)
   return {
     operations,
     unseenPushes: claimPushes(jobs, select('push', 'info')),
     // A `done` of unknown outcome proves nothing about a job that nobody can have pushed.
     jobs: jobs.filter(({ pushes, deliveries, dones }) => pushes.length + deliveries.length > 0 || dones.some(isAcknowledged)),
-    indeterminateTakes: operations.flatMap((take) => (take.f === 'take' ? Array(unknownCopiesOf(take)).fill(take) : [])),
+    indeterminateTakes: operations.flatMap((take) => (take.f === 'take' ? unansweredCopiesOf(take) : [])),
     emptyTakes: select('take', 'ok').filter((take) => factOf(take, 'job') === undefined),
     lengths: select('queue', 'ok'),
-    hasBounds: operations.some((operation) => factOf(operation, 'freeMs') !== undefined),
+    hasBounds,
+    mayHaveBounds: hasBounds || jobs.every(({ deliveries }) => deliveries.length === 0),
     isResumed: operations.some(({ invoke }) => isEarlierWrite(invoke)),
   }
 }
 
-/** Returns how often an operation may have taken effect without an answer. */
-function unknownCopiesOf(operation: HistoryOperation): number {
-  return Math.max(unsequencedSendsOf(operation), 1) - Number(operation.outcome !== 'info')
+/** Lists an operation once for each time that it may have taken effect without an answer. */
+export function unansweredCopiesOf(operation: HistoryOperation): HistoryOperation[] {
+  const count = Math.max(unsequencedSendsOf(operation), 1) - Number(operation.outcome !== 'info')
+  if (count === 0) return []
+  return Array(count).fill(operation.outcome === 'info' ? operation : { ...operation, outcome: 'info', end: Number.POSITIVE_INFINITY })
+}
+
+/** Reads the answer of a `take` that got a job. */
+export function deliveryIn(operation: HistoryOperation): Delivery {
+  const { receipt, text, atMs, untilMs, freeMs = untilMs } = operation.completion?.facts ?? {}
+  return { operation, receipt, text, fromMs: Number(atMs), untilMs: Number(untilMs), freeMs: Number(freeMs) }
 }
 
 function jobsOf(operations: readonly HistoryOperation[]): Job[] {
@@ -72,13 +85,11 @@ function jobsOf(operations: readonly HistoryOperation[]): Job[] {
   }
   for (const operation of operations) {
     const { f, outcome, invoke, completion } = operation
-    const { job, receipt, text, atMs, untilMs, freeMs = untilMs } = completion?.facts ?? {}
+    const job = completion?.facts?.job
     if (f === 'done' && outcome !== 'fail') jobOf(parseReceipt(invoke.value)?.id).dones.push(operation)
     if (outcome !== 'ok' || job === undefined) continue
     if (f === 'push') jobOf(job).pushes.push(operation)
-    if (f !== 'take') continue
-    const times = { fromMs: Number(atMs), untilMs: Number(untilMs), freeMs: Number(freeMs) }
-    jobOf(job).deliveries.push({ operation, receipt, text, ...times })
+    if (f === 'take') jobOf(job).deliveries.push(deliveryIn(operation))
   }
   for (const { deliveries } of found.values()) deliveries.sort((a, b) => a.fromMs - b.fromMs || a.operation.end - b.operation.end)
   return [...found.values()]
@@ -86,7 +97,7 @@ function jobsOf(operations: readonly HistoryOperation[]): Job[] {
 
 /** Gives each job without an acknowledged push one of unknown outcome that fits it, and returns the rest. */
 function claimPushes(jobs: readonly Job[], indeterminate: readonly HistoryOperation[]): HistoryOperation[] {
-  const copies = indeterminate.flatMap((push): HistoryOperation[] => Array(unknownCopiesOf(push)).fill(push))
+  const copies = indeterminate.flatMap(unansweredCopiesOf)
   const byText = groupBy(copies, ({ invoke }) => invoke.value)
   const unpushed = jobs.filter(({ pushes }) => pushes.length === 0).sort((a, b) => provenAt(a) - provenAt(b))
   const hasUndelivered = unpushed.some(({ deliveries }) => deliveries.length === 0)
@@ -108,7 +119,11 @@ export function provenAt({ pushes, deliveries, dones }: Job): number {
   return operations.reduce((first, { end }) => Math.min(first, end), Number.POSITIVE_INFINITY)
 }
 
-/** Returns the `done` operations that may have finished a job. */
+export function isFromEarlierRun({ pushes: [push] }: Job): boolean {
+  return push !== undefined && isEarlierWrite(push.invoke)
+}
+
+/** Returns the `done` operations that may have finished a job, in the order of their invocations. */
 export function finishersOf(job: Job, queue: QueueHistory): HistoryOperation[] {
   const acknowledged = job.dones.filter(isAcknowledged)
   if (acknowledged.length > 0 && !queue.hasBounds) return acknowledged

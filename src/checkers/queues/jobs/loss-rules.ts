@@ -5,8 +5,8 @@ import { IDS_FACT, LENGTH_FACT } from '../../../models/job-queue.ts'
 import { partitionPoint } from '../../../util/binary-search.ts'
 import { plural } from '../../../util/plural.ts'
 import { describeClient } from '../../explain/violation-phrases.ts'
-import { EXPLAINED, invalid, type Judgement, judgeEach } from '../../judgement.ts'
-import { describeJob, factOf, finishersOf, type Job, provenAt, type QueueHistory } from './job-histories.ts'
+import { EXPLAINED, invalid, type Judgement, judgeEach, undecided } from '../../judgement.ts'
+import { describeJob, factOf, finishersOf, isAcknowledged, type Job, provenAt, type QueueHistory } from './job-histories.ts'
 
 const MAX_NAMED_JOBS = 3
 
@@ -55,7 +55,7 @@ export function describeOverlookedJob(job: Job, take: HistoryOperation): string 
 }
 
 /** Returns the last answer to `queue` that lists the jobs. An earlier one cannot show more of a job that is lost for good. */
-export function lastListing({ lengths }: QueueHistory): HistoryOperation | undefined {
+function lastListing({ lengths }: QueueHistory): HistoryOperation | undefined {
   return lengths.findLast(({ completion }) => completion?.facts?.[IDS_FACT] !== undefined)
 }
 
@@ -91,6 +91,26 @@ export function judgeLengths(queue: QueueHistory): Judgement {
       [...proof, look],
     )
   })
+}
+
+/**
+ * A length shows that the jobs which nobody finished are still there only if it is the greatest that the history allows. Otherwise a push or a
+ * `done` of unknown outcome, or one that was under way, may make up for a lost job.
+ */
+export function judgeJobsLeft(queue: QueueHistory): Judgement {
+  const look = queue.lengths.at(-1)
+  if (look === undefined) return EXPLAINED
+  const listedAt = lastListing(queue)?.begin ?? -1
+  const [first, ...others] = staysOf(queue).filter(({ job, lastSeen }) => {
+    return job.dones.length === 0 && listedAt < lastSeen && lastSeen < look.begin
+  })
+  if (first === undefined) return EXPLAINED
+  const isGone = ({ dones }: Job): boolean => dones.some((done) => isAcknowledged(done) && done.end < look.begin)
+  const pushes = [...queue.unseenPushes, ...queue.jobs.flatMap((job) => (isGone(job) ? [] : job.pushes))]
+  if (factOf(look, LENGTH_FACT) === pushes.filter(({ begin }) => begin < look.end).length) return EXPLAINED
+  const more = others.length === 0 ? '' : ` or ${plural(others.length, 'other job')}`
+  const cause = 'only the length of the queue shows it, and a push or done without an answer may make up for it'
+  return undecided(`${describeJob(first.job)},${more} may be lost: ${cause}. Take and finish every job at the end`)
 }
 
 function countBefore(positions: readonly number[]): (position: number) => number {

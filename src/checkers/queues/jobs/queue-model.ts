@@ -1,160 +1,159 @@
-/** The sequential model of one queue of jobs with leases. `delivery-rules.ts` has already compared each job's own times and receipts. */
+/**
+ * What a correct queue of jobs may do, one operation at a time: the list "Jobs" in `docs/reference/checks.md`. An operation has at most one
+ * following state, so `step` changes the state in place. A copy for each operation would take quadratic time.
+ */
 import { isEarlierWrite } from '../../../history/earlier-run-writes.ts'
-import { durationMsOf } from '../../../models/operations.ts'
-import { mixHash } from '../../../util/mix-hash.ts'
-import { Grouper, type Interchangeable, Spent } from '../../execution/indeterminate.ts'
-import { type PersistentHeap, withItem, withoutFirst } from '../../execution/persistent-heap.ts'
-import type { Moment, Move, MoveChooser } from '../../execution/search.ts'
-import { type Job, provenAt, type QueueHistory } from './job-histories.ts'
-import { type JobStep, jobStepsOf, NEVER, type Observation, observationsOf, type QueueStep, urgencyOf } from './job-steps.ts'
+import type { HistoryOperation } from '../../../history/operation-pairing.ts'
+import { LENGTH_FACT } from '../../../models/job-queue.ts'
+import { durationMsOf, parseReceipt } from '../../../models/operations.ts'
+import { Heap } from '../../../util/heap.ts'
+import type { SequentialModel } from '../../execution/replay.ts'
+import { type Delivery, deliveryIn, factOf, type QueueHistory } from './job-histories.ts'
 
 /** How late a service that reports no times may free a job. */
 const REDELIVERY_GRACE_MS = 1_000
 
-export interface QueueState {
-  readonly length: number
-  /** The latest step of each job, by the time from which the job is free. Null stands for a job that no answer shows. */
-  readonly free: PersistentHeap<JobStep | null>
-  /** A hash of the steps after which the takes of unknown outcome have hidden a job, and for how long. */
-  readonly hidden: number
-  /** The `done` steps whose guessed receipts such takes have issued, once for each receipt. */
-  readonly issued: readonly JobStep[]
-  /** A job that such a take has hidden, and that no later answer accounts for. */
-  readonly missing: Job | null
-  /** The position by which each missing job was both confirmed and missed, or -1. Only a length that starts later accounts for them. */
-  readonly missingSince: number
-  readonly spent: Spent
+export interface JobEffect {
+  readonly operation: HistoryOperation
+  /** For a `push` or `take` of unknown outcome: the job that it made or got. */
+  readonly assumedJob?: number
 }
 
-type QueueMove = Move<QueueState, QueueStep, null>
-type QueueMoment = Moment<QueueStep>
+type Service = Pick<QueueHistory, 'hasBounds' | 'mayHaveBounds'>
 
-export class QueueModel implements MoveChooser<QueueState, QueueStep, null> {
-  readonly initial: QueueState = { length: 0, free: null, hidden: 0, issued: [], missing: null, missingSince: -1, spent: Spent.NONE }
-  /** The steps that every execution must apply. */
-  readonly steps: readonly QueueStep[]
-  readonly #optional: Readonly<Record<'push' | 'done', readonly JobStep[]>>
-  readonly #unseenPushes: readonly Interchangeable[]
-  readonly #takes: readonly Interchangeable[]
-  readonly #graceMs: number
+interface QueuedJob {
+  readonly text: unknown
+  /** Whether an earlier run pushed it, so that it may have had any lease and any receipt. */
+  readonly isEarlier: boolean
+  /** The deliveries that an answer has shown. */
+  readonly deliveries: Delivery[]
+  /** How many deliveries of unknown outcome it has had, and the receipts of these that a `done` has named. */
+  unseenDeliveries: number
+  readonly namedReceipts: unknown[]
+  /** The duration of its latest delivery, if the outcome of that is unknown. */
+  hiddenForMs: number | null
+  /** From this time on, a `take` must find it. */
+  freeMs: number
+  isDone: boolean
+}
 
-  constructor(queue: QueueHistory) {
-    const grouper = new Grouper()
-    const all = queue.jobs.flatMap((job) => jobStepsOf(job, queue, grouper))
-    const optional = (wanted: string): JobStep[] =>
-      all.filter(({ kind, group }) => kind === wanted && group !== undefined).sort((a, b) => urgencyOf(a) - urgencyOf(b))
-    this.steps = [...all.filter(({ group }) => group === undefined), ...observationsOf(queue)]
-    this.#optional = { push: optional('push'), done: optional('done') }
-    this.#unseenPushes = grouper.by(queue.unseenPushes, ({ invoke }) => String(isEarlierWrite(invoke)))
-    this.#takes = grouper.by(queue.indeterminateTakes, ({ invoke }) => String(invoke.value))
-    // Only a delivery shows that the times are the service's own.
-    const mayHaveBounds = queue.hasBounds || queue.jobs.every(({ deliveries }) => deliveries.length === 0)
-    this.#graceMs = mayHaveBounds ? REDELIVERY_GRACE_MS : 0
-  }
+interface Queue {
+  readonly jobs: Map<number, QueuedJob>
+  length: number
+  /** An entry is outdated if its job is done, or has another `freeMs` by now. */
+  readonly byFreeTime: Heap<QueuedJob>
+  /** The jobs that a `take` of unknown outcome has got since the last empty `take`. */
+  readonly justHidden: Set<QueuedJob>
+  /** The jobs that were free at an empty `take`, and have not been delivered since. */
+  readonly overlooked: Set<QueuedJob>
+}
 
-  keyOf({ hidden, issued, missing, missingSince }: QueueState): string {
-    return `${hidden} ${issued.map(({ job }) => job.id)} ${missing?.id} ${missingSince}`
-  }
-
-  /** The steps of different jobs commute, so one goes before its answer only for the sake of a pending observation. */
-  *moves(untrimmed: QueueState, moment: QueueMoment): Iterable<QueueMove> {
-    const state = trimmed(untrimmed, moment)
-    const observations = moment.pending.filter((step) => step.kind === 'empty' || step.kind === 'length') as Observation[]
-    const fitting = observations.find((step) => fits(state, step))
-    if (fitting !== undefined) {
-      const showsMissing = fitting.kind === 'length' && fitting.begin > state.missingSince
-      return yield { step: fitting, state: showsMissing ? { ...state, missing: null, missingSince: -1 } : state }
-    }
-    const [answered] = moment.pending
-    if ('job' in answered) yield* this.#advance(state, answered, moment)
-    // By the service's own clock, a job is hidden from the earliest empty take on.
-    const earliestMs = observations.reduce((least, { kind, value }) => (kind === 'empty' ? Math.min(least, value) : least), NEVER)
-    for (const observation of observations) {
-      if (observation.kind !== 'empty') yield* this.#changeLength(state, observation.value > state.length ? 'push' : 'done', moment)
-      else if (this.#graceMs > 0 || observation.value === earliestMs) yield* this.#removeFreeJob(state, observation, moment)
-    }
-  }
-
-  *#changeLength(state: QueueState, kind: 'push' | 'done', moment: QueueMoment): Iterable<QueueMove> {
-    for (const step of moment.pending) if (step.kind === kind) yield* this.#advance(state, step, moment)
-    const unseen = kind === 'push' ? this.#unseenPushes : []
-    for (const step of this.#optional[kind]) yield* this.#advance(state, step, moment)
-    for (const group of unseen) {
-      const push = state.spent.nextOf(group, moment.now)
-      if (push === undefined) continue
-      const free = isEarlierWrite(push.invoke) ? state.free : withItem(state.free, -NEVER, null)
-      yield { step: null, assumed: null, state: { ...state, length: state.length + 1, free, spent: state.spent.with(group) } }
-    }
-  }
-
-  *#removeFreeJob(state: QueueState, take: Observation, moment: QueueMoment): Iterable<QueueMove> {
-    if (state.free === null) return
-    const latest = state.free.item
-    if (latest?.next !== undefined) yield* this.#advance(state, latest.next, moment)
-    // A delivery of unknown outcome voids the last receipt, and so uses up a `done` of unknown outcome that has it.
-    const voided = latest?.next?.needsLastReceipt === true ? latest.next : undefined
-    if (voided !== undefined && voided.group === undefined) return
-    const spent = voided?.group === undefined ? state.spent : state.spent.with(voided.group)
-    const hidden = latest === null || voided === undefined ? latest : { ...latest, next: undefined }
-    for (const group of this.#takes) {
-      const hider = state.spent.nextOf(group, moment.now)
-      if (hider === undefined) continue
-      const freeMs = take.value + Math.max(1, durationMsOf(String(hider.invoke.value))) + this.#graceMs
-      const isLast = hidden !== null && hidden.next === undefined
-      yield {
-        step: null,
-        assumed: null,
-        state: {
-          length: state.length,
-          free: withItem(withoutFirst(state.free), freeMs, hidden),
-          hidden: state.hidden + mixHash(mixHash(latest?.job.id ?? 0, latest?.begin ?? 0), freeMs),
-          issued: latest?.next?.guessedReceipts ? [...state.issued, latest.next] : state.issued,
-          missing: isLast ? hidden.job : state.missing,
-          missingSince: isLast ? Math.max(state.missingSince, take.begin, provenAt(hidden.job)) : state.missingSince,
-          spent: spent.with(group),
-        },
-      }
-    }
-  }
-
-  /** Applies the first step that is missing on a job's way to `goal`, if all of them are invoked. */
-  *#advance(state: QueueState, goal: JobStep, moment: QueueMoment): Iterable<QueueMove> {
-    if (goal.begin > moment.now || isApplied(state, goal, moment)) return
-    if (goal.previous !== undefined && !isApplied(state, goal.previous, moment)) return yield* this.#advance(state, goal.previous, moment)
-    const { kind, freeMs, group, guessedReceipts = 0 } = goal
-    const issued = state.issued.filter((step) => step !== goal)
-    if (state.issued.length - issued.length < guessedReceipts) return yield* this.#issueReceipt(state, goal, moment)
-    yield {
-      ...(group === undefined ? { step: goal } : { step: null, assumed: null }),
-      state: {
-        ...state,
-        length: state.length + Number(kind === 'push') - Number(kind === 'done'),
-        free: freeMs === NEVER ? state.free : withItem(state.free, freeMs, goal),
-        issued,
-        spent: group === undefined ? state.spent : state.spent.with(group),
-      },
-    }
-  }
-
-  *#issueReceipt(state: QueueState, done: JobStep, { now }: QueueMoment): Iterable<QueueMove> {
-    for (const group of this.#takes) {
-      if (state.spent.nextOf(group, now) === undefined) continue
-      yield { step: null, assumed: null, state: { ...state, issued: [...state.issued, done], spent: state.spent.with(group) } }
-    }
+export function queueModel(service: Service): SequentialModel<Queue, JobEffect> {
+  return {
+    initial: () => ({ jobs: new Map(), length: 0, byFreeTime: new Heap(), justHidden: new Set(), overlooked: new Set() }),
+    step: (queue, effect) => (apply(queue, effect, service) ? [queue] : []),
+    mayEnd: ({ overlooked }) => overlooked.size === 0,
   }
 }
 
-function fits({ length, free }: QueueState, { kind, value }: Observation): boolean {
-  return kind === 'length' ? value === length : free === null || free.at > value
+/** Returns for how long a `take` of unknown outcome may keep its job from other takes. */
+export function hidingMsOf({ invoke }: HistoryOperation, { mayHaveBounds }: Service): number {
+  return Math.max(1, durationMsOf(String(invoke.value))) + (mayHaveBounds ? REDELIVERY_GRACE_MS : 0)
 }
 
-function isApplied({ spent }: QueueState, step: JobStep, moment: QueueMoment): boolean {
-  return step.group === undefined ? moment.isApplied(step) : spent.countOf(step.group) > 0
+function apply(queue: Queue, { operation, assumedJob }: JobEffect, service: Service): boolean {
+  const isAnswered = operation.outcome === 'ok'
+  const id = isAnswered ? factOf(operation, 'job') : assumedJob
+  if (operation.f === 'queue') return factOf(operation, LENGTH_FACT) === queue.length
+  if (operation.f === 'done') return finish(queue, operation, service)
+  if (operation.f === 'push') return id !== undefined && push(queue, id, operation)
+  if (id === undefined) return isAnswered && findNone(queue, operation, service)
+  const job = queue.jobs.get(id)
+  // A job is delivered only after its push, and before it is done.
+  if (job === undefined || job.isDone) return false
+  return isAnswered ? deliver(queue, job, deliveryIn(operation), service) : deliverUnseen(queue, job, hidingMsOf(operation, service))
 }
 
-/** Drops the first entries of `free` whose jobs have gone on to their next step. */
-function trimmed(state: QueueState, moment: QueueMoment): QueueState {
-  let { free } = state
-  while (free?.item?.next !== undefined && isApplied(state, free.item.next, moment)) free = withoutFirst(free)
-  return free === state.free ? state : { ...state, free }
+/** Each push makes a job with a new id, which is free at once. */
+function push(queue: Queue, id: number, { invoke }: HistoryOperation): boolean {
+  if (queue.jobs.has(id)) return false
+  const isEarlier = isEarlierWrite(invoke)
+  const untouched = { deliveries: [], unseenDeliveries: 0, namedReceipts: [], hiddenForMs: null, freeMs: 0, isDone: false }
+  const job: QueuedJob = { text: invoke.value, isEarlier, ...untouched }
+  queue.jobs.set(id, job)
+  queue.length++
+  freeAt(queue, job, isEarlier ? Number.POSITIVE_INFINITY : Number.NEGATIVE_INFINITY)
+  return true
+}
+
+/** A delivery has the job's text and a new receipt, and lies outside the lease of the previous one. */
+function deliver(queue: Queue, job: QueuedJob, delivery: Delivery, { hasBounds }: Service): boolean {
+  const previous = job.deliveries.at(-1)
+  if (delivery.text !== job.text || hasShown(job, delivery.receipt)) return false
+  if (previous !== undefined) {
+    const followsLease = delivery.fromMs >= previous.untilMs
+    // With bounds, the delivery that was answered later may have come first.
+    const precedesLease = hasBounds && previous.fromMs >= delivery.untilMs
+    if (!followsLease && !precedesLease) return false
+  }
+  job.deliveries.push(delivery)
+  job.hiddenForMs = null
+  queue.overlooked.delete(job)
+  freeAt(queue, job, Math.max(...job.deliveries.map(({ freeMs }) => freeMs)))
+  return true
+}
+
+/** A `take` of unknown outcome may hide one job, and issue one receipt. */
+function deliverUnseen(queue: Queue, job: QueuedJob, forMs: number): boolean {
+  job.unseenDeliveries++
+  job.hiddenForMs = forMs
+  queue.justHidden.add(job)
+  return true
+}
+
+/** A `take` is empty only if no job is free. A user's service may overlook a job that it delivers later. */
+function findNone(queue: Queue, take: HistoryOperation, { hasBounds, mayHaveBounds }: Service): boolean {
+  const atMs = factOf(take, 'atMs') as number
+  // The takes of unknown outcome have no time of their own, but came before this one. With bounds, `atMs` is its earliest time.
+  const latestMs = mayHaveBounds ? atMs + Math.ceil(((take.completion?.time ?? 0) - take.invoke.time) / 1e6) + 1 : atMs
+  for (const job of queue.justHidden) if (job.hiddenForMs !== null) freeAt(queue, job, Math.max(job.freeMs, latestMs + job.hiddenForMs))
+  queue.justHidden.clear()
+  while (queue.byFreeTime.nextAt <= atMs) {
+    const { at, item: job } = queue.byFreeTime.pop() as { at: number; item: QueuedJob }
+    if (job.isDone || job.freeMs !== at) continue
+    if (!hasBounds) return false
+    queue.overlooked.add(job)
+  }
+  return true
+}
+
+/** `done` succeeds once, with the receipt of the latest delivery. A user's service may accept any receipt of the job, also twice. */
+function finish(queue: Queue, { invoke: { value: receipt } }: HistoryOperation, { hasBounds }: Service): boolean {
+  const job = queue.jobs.get(parseReceipt(receipt)?.id ?? Number.NaN)
+  if (job === undefined) return false
+  if (!(hasBounds ? acceptAnyReceipt(job, receipt) : !job.isDone && isLatestReceipt(job, receipt))) return false
+  if (!job.isDone) queue.length--
+  job.isDone = true
+  return true
+}
+
+function isLatestReceipt(job: QueuedJob, receipt: unknown): boolean {
+  const isLatestUnseen = job.hiddenForMs !== null
+  if (!hasShown(job, receipt)) return isLatestUnseen || job.isEarlier
+  return !isLatestUnseen && receipt === job.deliveries.at(-1)?.receipt
+}
+
+function acceptAnyReceipt(job: QueuedJob, receipt: unknown): boolean {
+  if (job.isEarlier || hasShown(job, receipt) || job.namedReceipts.includes(receipt)) return true
+  job.namedReceipts.push(receipt)
+  return job.namedReceipts.length <= job.unseenDeliveries
+}
+
+function hasShown({ deliveries }: QueuedJob, receipt: unknown): boolean {
+  return deliveries.some((delivery) => delivery.receipt === receipt)
+}
+
+function freeAt(queue: Queue, job: QueuedJob, freeMs: number): void {
+  job.freeMs = freeMs
+  queue.byFreeTime.push(freeMs, job)
 }

@@ -1,6 +1,6 @@
 /** A queue of jobs with leases and receipts, as a sequential state machine. */
 import type { HistoryOperation } from '../../../../src/history/operation-pairing.ts'
-import { factOf, possible, type Reference, succeeded } from '../reference.ts'
+import { attempted, factOf, possible, type Reference, succeeded } from '../reference.ts'
 import { JOB_FAULTS, jobStore } from './job-store.ts'
 import { durationOf } from './leases.ts'
 
@@ -110,8 +110,14 @@ function count(queue: Queue, operation: HistoryOperation): Queue[] {
   return [{ ...queue, jobs: queue.jobs.map((job) => (isShown(job) ? { ...job, unseenSince: null } : job)) }]
 }
 
+interface Variant {
+  readonly followsClock?: boolean
+  readonly countWith?: typeof count
+}
+
 /** Whether there is an execution that delivers every overlooked job, and leaves the jobs as `endsWell` demands. */
-function runs(operations: readonly HistoryOperation[], endsWell: (jobs: readonly Job[]) => boolean, followsClock = false): boolean {
+function runs(operations: readonly HistoryOperation[], endsWell: (jobs: readonly Job[]) => boolean, variant: Variant = {}): boolean {
+  const { followsClock = false, countWith = count } = variant
   // Only a delivery tells the service's own times from the ledger's bounds.
   const mayOverlook = !operations.some((operation) => has(operation, 'receipt') && !has(operation, 'freeMs'))
   const hasBounds = operations.some((operation) => has(operation, 'freeMs'))
@@ -119,7 +125,7 @@ function runs(operations: readonly HistoryOperation[], endsWell: (jobs: readonly
     if (operation.f === 'push') return push(queue, operation)
     const doneMs = Math.max(queue.doneMs ?? 0, factOf(operation, 'atMs') || 0)
     if (operation.f === 'done') return finish(followsClock ? { ...queue, doneMs } : queue, operation, hasBounds)
-    if (operation.f === 'queue') return count(queue, operation)
+    if (operation.f === 'queue') return countWith(queue, operation)
     if (operation.outcome === 'info') return deliverUnseen(queue, operation, mayOverlook)
     return has(operation, 'receipt') ? deliver(queue, operation) : findEmpty(queue, operation, mayOverlook)
   }
@@ -129,6 +135,26 @@ function runs(operations: readonly HistoryOperation[], endsWell: (jobs: readonly
 
 const hasExecution = (operations: readonly HistoryOperation[]): boolean => runs(operations, () => true)
 
+/** The jobs that an answer showed before the last length began, and that no later answer or `done` names. */
+function jobsLeft(operations: readonly HistoryOperation[], look: HistoryOperation): number[] {
+  const shown = succeeded(operations, 'push', 'take').filter((operation) => has(operation, 'job'))
+  const finished = attempted(operations, 'done').map(({ invoke }) => Number.parseInt(String(invoke.value), 10))
+  const isSeenLater = (id: number): boolean => shown.some((operation) => factOf(operation, 'job') === id && operation.end > look.begin)
+  return shown.map((operation) => factOf(operation, 'job')).filter((id) => !finished.includes(id) && !isSeenLater(id))
+}
+
+/** Whether a queue that drops one of those jobs just before its last length gives the same answers. */
+function mayHideLoss(operations: readonly HistoryOperation[]): boolean {
+  const look = succeeded(operations, 'queue').at(-1)
+  if (look === undefined) return false
+  const left = jobsLeft(operations, look)
+  const countWith = (queue: Queue, operation: HistoryOperation): Queue[] => {
+    if (operation !== look) return count(queue, operation)
+    return open(queue).flatMap((job) => (left.includes(job.id) ? count(changed(queue, job, { isDone: true }), look) : []))
+  }
+  return left.length > 0 && runs(operations, () => true, { countWith })
+}
+
 /** A history without an execution is a violation, whatever else it leaves open. */
 function lacksEvidence(operations: readonly HistoryOperation[]): boolean {
   const isAnySeen = succeeded(operations, 'push', 'take').some((operation) => has(operation, 'job'))
@@ -137,7 +163,7 @@ function lacksEvidence(operations: readonly HistoryOperation[]): boolean {
     isPossible = true
     return !isAnySeen || jobs.every(({ unseenSince }) => unseenSince === null)
   })
-  return isPossible && !(isAnySeen && isAccountedFor)
+  return isPossible && (!isAnySeen || !isAccountedFor || mayHideLoss(operations))
 }
 
 export const JOBS: readonly Reference[] = [true, false].map((reportsTimes) => ({
@@ -146,8 +172,8 @@ export const JOBS: readonly Reference[] = [true, false].map((reportsTimes) => ({
   faults: JOB_FAULTS.filter((fault) => reportsTimes || fault !== 'receipt reuse'),
   store: (random, fault) => jobStore(random, fault, reportsTimes),
   hasExecution,
-  // The service's times can show that a job was hidden before its `done`, although the requests overlap.
-  breaksStricterRule: (operations) => !runs(operations, () => true, true),
+  // The manual: "Reported times also order requests that overlap." An empty take at 100 ms is not explained by a `done` at 105 ms.
+  breaksStricterRule: (operations) => !runs(operations, () => true, { followsClock: true }),
   // An edit can leave a `done` whose receipt only a take of unknown outcome explains.
   maxUnknown: 0.02,
   lacksEvidence,
