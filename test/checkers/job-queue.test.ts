@@ -242,3 +242,11 @@ describe('the model of a queue', () => {
     expect([false, true].map((hasBounds) => allows([push(1, 1), ...told], hasBounds))).toEqual([withTimes, withBounds])
   })
 })
+
+test('a drained queue passes although hundreds of its done operations have an unknown outcome', () => {
+  const told = Array.from({ length: 300 }, (_, at) => {
+    const [ms, job] = [10 * at, at + 1]
+    return [push(ms, job), take(ms + 2, 'c1', `${job}.1`, 9_000), done(ms + 4, `${job}.1`, 'info')]
+  })
+  expect(verdict(...told.flat(), length(4_000, 0)).verdict).toBe('valid')
+})

@@ -77,14 +77,18 @@ export class QueueMoves implements MoveChooser<QueueState, QueueStep, JobEffect>
     if ('job' in answered) yield* this.#advance(state, answered, moment)
     const earliestMs = observations.reduce((least, { kind, value }) => (kind === 'empty' ? Math.min(least, value) : least), NEVER)
     for (const observation of observations) {
-      // A push and a done that cancel out can as well follow the observation, so only steps towards its length are tried.
-      if (observation.kind === 'length') yield* this.#changeLength(state, observation.value > state.length ? 'push' : 'done', moment)
+      if (observation.kind === 'length') yield* this.#changeLength(state, observation.value, moment)
       // A service's own times order its empty takes, so the later ones wait for the earliest.
       else if (this.#queue.mayHaveBounds || observation.value === earliestMs) yield* this.#removeFreeJob(state, observation, moment)
     }
   }
 
-  *#changeLength(state: QueueState, kind: 'push' | 'done', moment: QueueMoment): Iterable<QueueMove> {
+  *#changeLength(state: QueueState, wanted: number, moment: QueueMoment): Iterable<QueueMove> {
+    // A length of 0, as after a drain, needs every job done, in whatever order. So only one job that is ready for that is tried.
+    const ready = wanted === 0 ? this.#optional.done.find((done) => isReady(state, done, moment)) : undefined
+    if (ready !== undefined) return yield* this.#advance(state, ready, moment)
+    // A push and a done that cancel out can as well follow the observation, so only steps towards its length are tried.
+    const kind = wanted > state.length ? 'push' : 'done'
     for (const step of moment.pending) if (step.kind === kind) yield* this.#advance(state, step, moment)
     for (const step of this.#optional[kind]) yield* this.#advance(state, step, moment)
     if (kind === 'push') yield* this.#pushUnseenJob(state, moment)
@@ -168,6 +172,11 @@ function fits({ length, free }: QueueState, { kind, value }: Observation): boole
 
 function isApplied({ spent }: QueueState, step: JobStep, moment: QueueMoment): boolean {
   return step.group === undefined ? moment.isApplied(step) : spent.countOf(step.group) > 0
+}
+
+function isReady(state: QueueState, step: JobStep, moment: QueueMoment): boolean {
+  const isNext = !isApplied(state, step, moment) && (step.previous === undefined || isApplied(state, step.previous, moment))
+  return isNext && step.begin < moment.now
 }
 
 /** Drops the first entries of `free` whose jobs have gone on to their next step. */
