@@ -2,18 +2,28 @@
  * The reference for Maelstrom's `kafka`. A send appends to its key's log at a higher offset. A poll continues at its process's position and
  * may stop anywhere, but a final poll reaches the end. An assign lists any offset up to one above the highest commit. Once its own
  * node has taken a commit, it lists at least that node's latest, or a commit of another node.
+ *
+ * A poll of the history is two requests of the manual, `poll` and then `commit_offsets`, so it takes effect at two moments. Any node may
+ * list the commit after the first moment. The client's own node must list it after the second.
  */
 import type { HistoryOperation } from '../../../../src/history/operation-pairing.ts'
 import { attempted, possible, type Reference, resultOf, succeeded } from '../reference.ts'
 import { type Entry, KAFKA_FAULTS, KafkaStore, type Polled } from './kafka-store.ts'
 import { lacksFinalRead } from './maelstrom-nodes.ts'
 
+interface Commit {
+  /** The position of the poll's request. */
+  readonly poll: number
+  readonly node: string
+  readonly offset: number
+}
+
 interface State {
   readonly log: readonly Entry[]
-  /** The highest offset that was committed. */
-  readonly committed: number
-  /** The latest and the lowest offset that each node has taken. */
-  readonly nodes: Readonly<Record<string, { readonly latest: number; readonly lowest: number }>>
+  /** The commits that clients have sent. */
+  readonly sent: readonly Commit[]
+  /** The offset of the latest commit that each node has taken. */
+  readonly taken: Readonly<Record<string, number>>
 }
 
 const requestOf = ({ invoke }: HistoryOperation): readonly [f: string, key: string, message: number] =>
@@ -54,39 +64,36 @@ function hasExecutionFor(key: string, operations: readonly HistoryOperation[]): 
     return offsets.filter((offset) => offset > highest).map((offset) => ({ ...state, log: [...state.log, [offset, message]] }))
   }
   const poll = (state: State, operation: HistoryOperation): State[] => {
-    const commit = (entries: readonly Entry[]): State => {
-      const last = entries.at(-1)
-      if (last === undefined) return state
-      const committed = Math.max(state.committed, last[0])
-      const node = String(operation.invoke.node)
-      const lowest = Math.min(last[0], state.nodes[node]?.lowest ?? last[0])
-      return { ...state, committed, nodes: { ...state.nodes, [node]: { latest: last[0], lowest } } }
-    }
     const position = positionOf(operations, operation, key)
     const rest = state.log.filter(([offset]) => offset >= position)
     const entries = polledBy(operation)[key] ?? []
     const isDrain = operation.invoke.final === true && key in polledBy(operation)
-    return String(isDrain ? rest : rest.slice(0, entries.length)) === String(entries) ? [commit(entries)] : []
+    if (String(isDrain ? rest : rest.slice(0, entries.length)) !== String(entries)) return []
+    const commits = entries.slice(-1).map(([offset]) => ({ poll: operation.begin, node: String(operation.invoke.node), offset }))
+    return [{ ...state, sent: [...state.sent, ...commits].sort((a, b) => a.poll - b.poll) }]
   }
-  const floor = (state: State, operation: HistoryOperation): State[] => {
+  const commit = (state: State, operation: HistoryOperation): State[] =>
+    state.sent
+      .filter(({ poll }) => poll === Math.floor(operation.begin))
+      .map(({ node, offset }) => ({ ...state, taken: { ...state.taken, [node]: offset } }))
+  const list = ({ sent, taken }: State, operation: HistoryOperation): boolean => {
     const offset = listedBy(operation)[key]
-    const { [String(operation.invoke.node)]: own, ...others } = state.nodes
-    if (offset === undefined) return own === undefined ? [state] : []
-    const least = Math.min(own?.latest ?? 0, ...Object.values(others).map(({ lowest }) => lowest))
-    return least <= offset ? [state] : []
+    const own = String(operation.invoke.node)
+    if (offset === undefined) return taken[own] === undefined
+    const least = Math.min(taken[own] ?? 0, ...sent.filter(({ node }) => node !== own).map((other) => other.offset))
+    const highest = Math.max(-1, ...sent.map((any) => any.offset))
+    return least <= offset && offset <= highest + 1
   }
-  const ceiling = (state: State, operation: HistoryOperation): State[] =>
-    (listedBy(operation)[key] ?? 0) <= state.committed + 1 ? [state] : []
   // Maelstrom takes a message for lost if the final phase does not return it, even if its polls fail.
   const finalBegin = succeeded(operations, 'assign').findLast(({ invoke }) => invoke.final)?.begin ?? -1
   if (sends.some((one) => one.end < finalBegin && !polled.some(([, message]) => message === requestOf(one)[2]))) return false
-  // A commit that is under way may show in one listing and not in the next, so each bound gets an order of its own.
-  return [floor, ceiling].every((list) =>
-    possible<State>([...sends, ...polls, ...listings], { log: [], committed: -1, nodes: {} }, (state, operation) => {
-      if (operation.f === 'assign') return list(state, operation)
-      return operation.f === 'send' ? send(state, operation) : poll(state, operation)
-    }),
-  )
+  // The search tells operations apart by `begin`.
+  const commits = polls.filter((one) => polledBy(one)[key]?.length).map((one) => ({ ...one, f: 'commit', begin: one.begin + 0.5 }))
+  return possible<State>([...sends, ...polls, ...commits, ...listings], { log: [], sent: [], taken: {} }, (state, operation) => {
+    if (operation.f === 'assign') return list(state, operation) ? [state] : []
+    if (operation.f === 'commit') return commit(state, operation)
+    return operation.f === 'send' ? send(state, operation) : poll(state, operation)
+  })
 }
 
 export const kafka: Reference = {
