@@ -26,7 +26,11 @@ function dominance({ versions: all }: VersionGraph): Map<string, Set<string>> {
   return over
 }
 
-function plainly(graph: VersionGraph): { lost: string[]; undone: string[]; leftovers: string[] } {
+/**
+ * The manual says that the last read returns each acknowledged version or a successor, unless a delete replaced it. No delete explains
+ * that an older version is back. The manual does not say which write is then to blame, so `reverted` has every put that may be.
+ */
+function plainly(graph: VersionGraph): Record<'lost' | 'reverted' | 'undone' | 'leftovers', string[]> {
   const after = dominance(graph)
   const last = graph.reads.at(-1)
   const all = [...graph.versions.values()]
@@ -36,12 +40,12 @@ function plainly(graph: VersionGraph): { lost: string[]; undone: string[]; lefto
   const kept = (name: string) => shown.includes(name) || shown.some((one) => isAfter(one, name))
   const deleted = (name: string) => all.some((one) => one.deletes && isAfter(one.name, name))
   const isOlderBack = (name: string) => shown.some((one) => isAfter(name, one))
-  const undone = judged.filter(({ name, deletes }) => deletes && !kept(name) && isOlderBack(name)).map(({ name }) => name)
-  // If no acknowledged delete is undone, the put is to blame for an older value that is back.
-  const isExcused = (name: string) => deleted(name) && (undone.length > 0 || !isOlderBack(name))
+  const missing = judged.filter(({ name }) => !kept(name))
+  const missingPuts = missing.filter(({ deletes }) => !deletes).map(({ name }) => name)
   return {
-    lost: judged.filter(({ name, deletes }) => !deletes && !kept(name) && !isExcused(name)).map(({ name }) => name),
-    undone,
+    lost: missingPuts.filter((name) => !deleted(name)),
+    reverted: missingPuts.filter(isOlderBack),
+    undone: missing.filter(({ name, deletes }) => deletes && isOlderBack(name)).map(({ name }) => name),
     leftovers: shown.filter((name) => graph.versions.get(name)?.deletes === false && shown.some((one) => isAfter(one, name))),
   }
 }
@@ -83,7 +87,10 @@ describe('random histories', () => {
         met.vague += 1
         continue
       }
-      expect(names(found.lost), where).toEqual(truth.lost.sort())
+      expect(names(found.lost), where).toEqual(expect.arrayContaining(truth.lost))
+      expect([...truth.lost, ...truth.reverted], where).toEqual(expect.arrayContaining(names(found.lost)))
+      const isViolated = [...truth.lost, ...truth.reverted, ...truth.undone].length > 0
+      expect(found.lost.length + found.undone.length > 0, where).toBe(isViolated)
       expect(names(found.undone), where).toEqual(truth.undone.sort())
       met.lost += truth.lost.length
       met.undone += truth.undone.length
