@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { compareJudges } from '../../checkers/linearizability/differential-harness.ts'
-import { describeComparisons } from '../../checkers/references/comparison.ts'
+import { CATALOGS, describeComparisons } from '../../checkers/references/comparison.ts'
 
 const COUNT = Number(process.env.SPLITBRAIN_FUZZ ?? 1_000_000)
 const SEED = process.env.SPLITBRAIN_SEED ?? 'slow'
@@ -11,4 +11,4 @@ test(`zones, search and exhaustive search agree on ${COUNT} random histories`, {
   expect(invalid).toBeGreaterThan(0)
 })
 
-describeComparisons(Math.ceil(COUNT / 100), SEED)
+describeComparisons(CATALOGS, Math.ceil(COUNT / 100), SEED)

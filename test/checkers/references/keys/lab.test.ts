@@ -1,0 +1,4 @@
+import { describeComparisons } from '../comparison.ts'
+import { KEYS } from './index.ts'
+
+describeComparisons([{ lab: KEYS.lab }])

@@ -1,0 +1,4 @@
+import { describeComparisons } from '../comparison.ts'
+import { LOGS } from './index.ts'
+
+describeComparisons([LOGS])

@@ -1,0 +1,4 @@
+import { describeComparisons } from '../comparison.ts'
+import { TRANSACTIONS } from './index.ts'
+
+describeComparisons([{ lab: TRANSACTIONS.lab }])
