@@ -108,12 +108,25 @@ function hasExecution(operations: readonly HistoryOperation[]): boolean {
   })
 }
 
+/** The manual gives `unknown` if an answer has a token that may be from before the history: one below those of all grants so far. */
+function showsEarlierToken(operations: readonly HistoryOperation[]): boolean {
+  const grants = succeeded(operations, 'lock')
+  return operations.some((answer) => {
+    const token = reported(answer, 'token') ?? 0
+    return token > 0 && grants.every((grant) => grant.begin > answer.end || factOf(grant, 'token') > token)
+  })
+}
+
+/** The manual gives `unknown` if a request of unknown outcome has no `client`, since its client goes on as a new process. */
+function hidesHolder(operations: readonly HistoryOperation[]): boolean {
+  return operations.some(({ outcome, invoke }) => outcome === 'info' && invoke.client === undefined)
+}
+
 export const LOCKS: readonly Reference[] = [true, false].map((reportsTimes) => ({
   name: reportsTimes ? "with the service's times" : 'without times',
   faults: LOCK_FAULTS,
   store: (random, fault) => lockStore(random, fault, reportsTimes),
   hasExecution,
-  // A token before the first grant may be from before the history, and without `client` a timeout hides who the holder is.
-  maxUnknown: 0.04,
+  mayBeUnknown: (operations) => !hasExecution(operations) && (showsEarlierToken(operations) || hidesHolder(operations)),
   lacksEvidence: (operations) => succeeded(operations, 'lock').length === 0,
 }))

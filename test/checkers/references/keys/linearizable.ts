@@ -42,6 +42,7 @@ function hasExecution(operations: Operations, rules: Rules): boolean {
     if (differs || after === undefined) return []
     if (!showing.includes(operation)) return [after]
     const shown = textOf(resultOf(operation))
+    // An `add` or `mul` specifies a number and not its spelling. Later reads must return the spelling that it answered.
     const isSameNumber = (f === 'add' || f === 'mul') && shown !== null && isNumber(shown) && String(BigInt(shown)) === after
     return shown === after || isSameNumber ? [shown] : []
   }
@@ -59,6 +60,19 @@ function lacksEvidence(operations: Operations, rules: Rules): boolean {
   return observations.length === 0 && !everyWriteFailed
 }
 
+/**
+ * The manual makes `kv` unknown if the updates echo their arguments, and no read shows a value that only an update can have made. A store
+ * that echoes and a store that drops its updates then write the same history.
+ */
+function mayHaveDroppedUpdates(operations: Operations, rules: Rules): boolean {
+  const { ignoresAnswers, ...answering } = rules
+  if (ignoresAnswers !== 'if all echo' || !hasExecution(operations, rules) || hasExecution(operations, answering)) return false
+  return byKey(operations).every((ofKey) => {
+    const named = [null, ...ofKey.flatMap(({ invoke }) => invoke.value).map(textOf)]
+    return succeeded(ofKey, ...READS).every((read) => named.includes(textOf(resultOf(read))))
+  })
+}
+
 function withoutClients(store: Store): Store {
   const unnamed = (ask: Ask): Ask => ({ ...ask, ...({ client: undefined } as object) })
   return { ...store, last: (store.last ?? []).map(unnamed), ask: (client) => unnamed(store.ask(client)) }
@@ -74,7 +88,6 @@ export function linearizable(rules: Rules): Reference {
     },
     hasExecution: (operations) => hasExecution(operations, rules),
     lacksEvidence: (operations) => lacksEvidence(operations, rules),
-    // Echoed arguments are unknown unless a read shows a value that only an update can have made.
-    maxUnknown: rules.ignoresAnswers === 'if all echo' ? (rules.answers?.includes('argument') ? 0.3 : 0.04) : 0,
+    mayBeUnknown: (operations) => mayHaveDroppedUpdates(operations, rules),
   }
 }

@@ -3,7 +3,7 @@ import type { HistoryOperation } from '../../../../src/history/operation-pairing
 import { attempted, possible, type Reference, resultOf, succeeded } from '../reference.ts'
 import { byKey, copyOf, indeterminate, isReadAfter, isResent, keyspace, lastReadOf, type Operations } from './keyspace.ts'
 import { REGISTER_FAULTS, type RegisterOptions, registerStore } from './register-store.ts'
-import { isNumber, textOf, type Value, valueAfter, WRITES } from './values.ts'
+import { isNumber, textOf, UPDATES, type Value, valueAfter, WRITES } from './values.ts'
 import { lagging, type Weakening } from './weak-stores.ts'
 
 /** How often a write may take effect. With `lost adds` it is once, but an acknowledged add may have no effect. */
@@ -37,6 +37,20 @@ function mayLeadTo(shown: readonly Value[], writes: Operations): (value: string)
     (hasArithmetic && isNumber(value) && (mayFall || shown.some((text) => Number(value) <= Number.parseInt(text ?? '', 10))))
 }
 
+/**
+ * The manual compares values as numbers if arithmetic follows the last overwrite. An `add` specifies a number and not its spelling, and a
+ * store that computes with a key may keep it as a number. A lost write cannot hide in that, unless it wrote the same number. With an
+ * `append` it can: `01` may be an append of 1 to 0.
+ */
+function isNumeric(ofKey: Operations): boolean {
+  return unreplaced(ofKey, 'add', 'mul').length > 0 && attempted(ofKey, 'append').length === 0
+}
+
+function shownBy(read: HistoryOperation, ofKey: Operations): Value[] {
+  const texts = [resultOf(read)].flat().map(textOf)
+  return isNumeric(ofKey) ? texts.map(asNumber) : texts
+}
+
 function asNumber(text: Value): Value {
   return text !== null && isNumber(text) ? String(BigInt(text)) : text
 }
@@ -51,8 +65,7 @@ function explainsLastRead(ofKey: Operations, freedom: Freedom): boolean {
   const read = lastReadOf(ofKey)
   if (read === undefined) return true
   const writes = attempted(ofKey, ...WRITES)
-  const isNumeric = unreplaced(ofKey, 'add', 'mul').length > 0 && attempted(ofKey, 'append').length === 0
-  const shown = [resultOf(read)].flat().map((value) => (isNumeric ? asNumber(textOf(value)) : textOf(value)))
+  const shown = shownBy(read, ofKey)
   if (shown.length > 1 && !shown.every((sibling) => isWritten(sibling, writes, read))) return false
   const matters = mayLeadTo(shown, writes)
   const applied = (held: Value, { f, invoke }: Step): Value => {
@@ -81,6 +94,41 @@ function lacksEvidence(ofKey: Operations): boolean {
   return mayHideLostAdd(ofKey) && explainsLastRead(ofKey, 'twice')
 }
 
+/** Whether the writes give the last read if these changes, all appends or all adds of one sign, may be repeated at any later moment. */
+function explainsWithAnyCopies(ofKey: Operations, read: HistoryOperation, changes: Operations): boolean {
+  const [shown = null] = shownBy(read, ofKey)
+  const hasNotPassedRead = (value: string, { f, invoke }: HistoryOperation): boolean =>
+    f === 'append' ? shown?.startsWith(value) === true : (Number(shown) - Number(value)) * Number(invoke.value) >= 0
+  const afterCopies = (held: Value, until: number): Value[] => {
+    const values = new Set([held])
+    for (const value of values)
+      for (const change of changes.filter(({ begin }) => begin < until)) {
+        const after = valueAfter(value, change.f, change.invoke.value)
+        if (typeof after === 'string' && hasNotPassedRead(after, change)) values.add(after)
+      }
+    return [...values]
+  }
+  return possible<Value>([...attempted(ofKey, ...WRITES), read], null, (held, operation) => {
+    const values = afterCopies(held, operation.end)
+    if (operation === read) return values.filter((value) => value === shown)
+    return values
+      .map((value) => valueAfter(value, operation.f, operation.invoke.value))
+      .map((after) => (after === undefined ? OTHER : after))
+  })
+}
+
+/** "Writes applied twice" in the manual: appends, or adds of one sign, give `unknown` for a third copy, and any other mix for a second. */
+function needsDoubtfulCopy(ofKey: Operations): boolean {
+  const read = lastReadOf(ofKey)
+  if (read === undefined || explainsLastRead(ofKey, 'once')) return false
+  const changes = unreplaced(ofKey, ...UPDATES).filter(({ begin }) => begin < read.end)
+  if (changes.length === 0) return false
+  const directions = new Set(changes.map(({ f, invoke }) => (f === 'add' ? Math.sign(Number(invoke.value)) : f)))
+  const isAllowed = explainsLastRead(ofKey, 'further copies')
+  if (directions.size > 1 || directions.has('mul')) return isAllowed
+  return !isAllowed && explainsWithAnyCopies(ofKey, read, changes)
+}
+
 export function nothingLost(name: string, options: RegisterOptions, weaken: Weakening = (store) => store): Reference {
   const shape = { read: 'get', maxRequests: 6, needsFinalRead: weaken === lagging }
   return {
@@ -91,7 +139,6 @@ export function nothingLost(name: string, options: RegisterOptions, weaken: Weak
     hasExecution: (operations) =>
       byKey(operations).every((ofKey) => explainsLastRead(ofKey, 'once') || explainsLastRead(ofKey, 'further copies')),
     lacksEvidence: (operations) => succeeded(operations, ...WRITES).length === 0 || byKey(operations).some(lacksEvidence),
-    // The verdict is also unknown if the read needs three copies of a write, or two in a mix of operations.
-    maxUnknown: options.operands === undefined ? 0 : 0.12,
+    mayBeUnknown: (operations) => byKey(operations).some(needsDoubtfulCopy),
   }
 }

@@ -68,6 +68,16 @@ function lacksEvidence(ofKey: Operations, isFull: boolean): boolean {
   return !hasExecution(ofKey, { isFull, allowsBlindPuts: false }) && hasExecution(ofKey, { isFull, allowsBlindPuts: true })
 }
 
+/** The manual: a set was never read, or for `set-full`, no element stayed in it, or no read followed the write of an absent one. */
+function mayBeUnknown(ofKey: Operations, isFull: boolean): boolean {
+  const last = lastReadOf(ofKey)
+  if (last === undefined) return true
+  if (!isFull || !hasExecution(ofKey, { isFull, allowsBlindPuts: true })) return false
+  const stayed = namedBy(last)
+  const unread = succeeded(ofKey, ...WRITES).filter((write) => !isReadAfter(ofKey, write))
+  return stayed.length === 0 || unread.flatMap(namedBy).some((element) => !stayed.includes(element))
+}
+
 function setReference(form: SetForm, isFull: boolean): Reference {
   return {
     name: form.name,
@@ -75,8 +85,7 @@ function setReference(form: SetForm, isFull: boolean): Reference {
     store: (random, fault) => keyspace(form, random, () => form.store(random, fault)),
     hasExecution: (operations) => byKey(operations).every((ofKey) => hasExecution(ofKey, { isFull, allowsBlindPuts: true })),
     lacksEvidence: (operations) => readsOf(operations).length === 0 || byKey(operations).some((ofKey) => lacksEvidence(ofKey, isFull)),
-    // A key that nobody could read is unknown even without an add. `set-full` is also unknown if no element stayed in the set, or was removed from it.
-    maxUnknown: isFull ? 0.15 : 0.02,
+    mayBeUnknown: (operations) => byKey(operations).some((ofKey) => mayBeUnknown(ofKey, isFull)),
   }
 }
 

@@ -72,7 +72,12 @@ export function gossipSet(add: string): Reference {
       const isUnread = ({ invoke, end }: HistoryOperation): boolean => end > lastBegin && !shown.includes(invoke.value)
       return lacksFinalRead(operations, 'read') || shown.length === 0 || succeeded(operations, add).some(isUnread)
     },
-    // The verdict is also unknown if only reads that overlap an add show its element.
-    maxUnknown: 0.01,
+    // "An acknowledged element was never read", in the manual. As in Maelstrom, the read that began last decides.
+    mayBeUnknown(operations) {
+      const last = succeeded(operations, 'read').at(-1)
+      const isInRead = (read: HistoryOperation, { invoke }: HistoryOperation): boolean => resultOf<unknown[]>(read).includes(invoke.value)
+      const isKnown = (addition: HistoryOperation): boolean => succeeded(operations, 'read').some((read) => isInRead(read, addition))
+      return last !== undefined && attempted(operations, add).some((one) => one.end > last.begin && isKnown(one) && !isInRead(last, one))
+    },
   }
 }

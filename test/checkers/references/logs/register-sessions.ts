@@ -6,7 +6,7 @@ import type { HistoryOperation } from '../../../../src/history/operation-pairing
 import type { Random } from '../../../../src/protocol/random.ts'
 import type { Store } from '../generated-histories.ts'
 import { attempted, possible, type Reference, resultOf, succeeded } from '../reference.ts'
-import { lacksSession, refusedAllWrites } from './session-evidence.ts'
+import { lacksAnsweredSession, lacksSession, refusedAllWrites } from './session-evidence.ts'
 
 const FAULTS = [
   'reads from any replica',
@@ -93,6 +93,5 @@ export const registerSessions: Reference = {
   lacksEvidence: (operations) =>
     !refusedAllWrites(operations) &&
     (succeeded(operations, 'get', 'cas').length === 0 || (lacksSession(operations) && !isLinearizable(operations))),
-  // A write of unknown outcome that nobody saw tests no guarantee.
-  maxUnknown: 0.03,
+  mayBeUnknown: (operations) => lacksAnsweredSession(operations) && hasExecution(operations) && !isLinearizable(operations),
 }

@@ -12,3 +12,8 @@ export function lacksSession(operations: readonly HistoryOperation[]): boolean {
   const effective = operations.filter(({ f, outcome }) => outcome === 'ok' || (outcome === 'info' && f !== 'get'))
   return !somePair(effective, (a, b) => a.invoke.client === b.invoke.client)
 }
+
+/** The manual makes `sessions` unknown if no client used a key again after reading or writing it. Only an answer proves either. */
+export function lacksAnsweredSession(operations: readonly HistoryOperation[]): boolean {
+  return lacksSession(operations.filter(({ outcome }) => outcome === 'ok'))
+}

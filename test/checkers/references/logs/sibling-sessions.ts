@@ -4,7 +4,7 @@
  */
 import type { HistoryOperation } from '../../../../src/history/operation-pairing.ts'
 import { possible, type Reference } from '../reference.ts'
-import { lacksSession, refusedAllWrites } from './session-evidence.ts'
+import { lacksAnsweredSession, lacksSession, refusedAllWrites } from './session-evidence.ts'
 import { SIBLING_FAULTS, SiblingStore } from './sibling-store.ts'
 import { subsetsOf } from './subsets.ts'
 import {
@@ -93,6 +93,5 @@ export const siblingSessions: Reference = {
   lacksEvidence: (operations) => !refusedAllWrites(operations) && (!operations.some(hasRead) || lacksSession(operations)),
   // The checker does not work out what a write without recorded versions can have replaced.
   isInexact: true,
-  // Some pairs of one client's operations test no guarantee.
-  maxUnknown: 0.08,
+  mayBeUnknown: lacksAnsweredSession,
 }

@@ -68,6 +68,17 @@ function lacksEvidence(operations: readonly HistoryOperation[], guarantee: Guara
   return !hasExecution(operations, guarantee, false) && hasExecution(operations, guarantee, true)
 }
 
+/**
+ * The manual gives `unknown` if a missing version may have been replaced by a write that recorded no versions. That write must be a delete,
+ * whose tombstone may be purged, or the history must name a version that no other write made.
+ */
+function hasUnrecordedSuccessor(operations: readonly HistoryOperation[]): boolean {
+  const recorded = recordedGraph(operations)
+  const named = ancestryOf(recorded, [...operations.flatMap(seenBy), ...recorded.map(({ name }) => name)])
+  const namesUnclaimed = named.size > recorded.length
+  return operations.some((write) => isWrite(write) && madeBy(write) === undefined && (write.f === 'del' || namesUnclaimed))
+}
+
 function siblings(guarantee: Guarantee): Reference {
   return {
     name: 'siblings',
@@ -75,8 +86,7 @@ function siblings(guarantee: Guarantee): Reference {
     store: (random, fault) => new SiblingStore(random, fault),
     hasExecution: (operations) => hasExecution(operations, guarantee, true),
     lacksEvidence: (operations) => lacksEvidence(operations, guarantee),
-    // The verdict is unknown if a read returns a write without recorded versions, and lacks another.
-    maxUnknown: guarantee.freshReads === 'all' ? 0.09 : 0.04,
+    mayBeUnknown: (operations) => hasUnrecordedSuccessor(operations) && !hasExecution(operations, guarantee, false),
   }
 }
 

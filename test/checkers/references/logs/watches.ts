@@ -1,7 +1,7 @@
 /** The reference for watches. Writes fill a log of revisions, and each watch is a cursor that moves through the log by whole revisions. */
 import type { HistoryOperation } from '../../../../src/history/operation-pairing.ts'
 import type { WatchEvent, WatchMessage } from '../../../../src/models/watches.ts'
-import { attempted, factOf, possible, type Reference, resultOf, succeeded } from '../reference.ts'
+import { attempted, factOf, possible, type Reference, resultOf, somePair, succeeded } from '../reference.ts'
 import { WATCH_FAULTS, WatchStore } from './watch-store.ts'
 
 const WRITES = ['put', 'del', 'cas', 'append', 'add']
@@ -79,12 +79,26 @@ function hasExecution(operations: readonly HistoryOperation[]): boolean {
   return possible<Log>([...polls, ...attempted(operations, ...WRITES)], [], effect, (log) => all.every((watch) => replays(log, watch)))
 }
 
+/** The manual gives `unknown` if it is unclear which unanswered `add` or `append` made an event. */
+function hasAmbiguousEvent(operations: readonly HistoryOperation[]): boolean {
+  const unanswered = operations.filter(({ f, outcome }) => outcome === 'info' && (f === 'add' || f === 'append'))
+  const delivered = succeeded(operations, 'watch').flatMap(eventsOf)
+  return somePair(unanswered, (a, b) => changesOf(a, delivered).some((event) => changesOf(b, delivered).includes(event)))
+}
+
+/** The manual gives `unknown` if a response of unknown outcome may have held the events of a gap. A later response must show the gap. */
+function mayHaveLostResponse(operations: readonly HistoryOperation[]): boolean {
+  const polls = operations.filter(({ f }) => f === 'watch')
+  const isFollowedBy = (lost: HistoryOperation, next: HistoryOperation): boolean =>
+    lost.outcome === 'info' && next.outcome === 'ok' && lost.invoke.client === next.invoke.client && lost.begin < next.end
+  return somePair(polls, isFollowedBy) && !hasExecution(operations)
+}
+
 export const watches: Reference = {
   name: 'writes and watches',
   faults: WATCH_FAULTS,
   store: (random, fault) => new WatchStore(random, fault),
   hasExecution,
   lacksEvidence: (operations) => watchesOf(operations).every(({ responses }) => responses.length === 0),
-  // A response of unknown outcome may have held the events of a gap.
-  maxUnknown: 0.01,
+  mayBeUnknown: (operations) => hasAmbiguousEvent(operations) || mayHaveLostResponse(operations),
 }

@@ -23,6 +23,7 @@ export const constantTotal: Reference = {
   store: bank,
   // The final reads count only if they show one moment, which a transfer of unknown outcome prevents.
   isInexact: true,
+  // The manual gives `unknown` if the history does not tell what a step read.
   // An edit can remove or delay the transfer whose version a total shows. The balances alone do not tell whether it follows the deposits.
   mayBeUnknown: (operations) => succeeded(operations, 'total').some((total) => showsUnwrittenVersion(total, operations)),
   /** A witness that lacks a deposit leaves the sum open, so it must then show two sums that differ. */

@@ -1,3 +1,0 @@
-import { describeComparisons } from './comparison.ts'
-
-describeComparisons(200, 'unit')
