@@ -76,6 +76,10 @@ function missingVersions(operations: readonly HistoryOperation[]): string[] {
   return [...new Set(reads.flatMap(lackedBy))]
 }
 
+/** The manual gives `unknown` if no read was answered. A `resolve` that does not record what it saw is no evidence of one. */
+const recordsRead = (operation: HistoryOperation): boolean =>
+  hasRead(operation) && (operation.f !== 'resolve' || operation.completion?.lineage?.seen !== undefined)
+
 export const siblingSessions: Reference = {
   name: 'siblings',
   faults: SIBLING_FAULTS,
@@ -93,5 +97,5 @@ export const siblingSessions: Reference = {
   lacksEvidence: (operations) => !refusedAllWrites(operations) && (!operations.some(hasRead) || lacksSession(operations)),
   // The checker does not work out what a write without recorded versions can have replaced.
   isInexact: true,
-  mayBeUnknown: lacksAnsweredSession,
+  mayBeUnknown: (operations) => lacksAnsweredSession(operations) || !operations.some(recordsRead),
 }

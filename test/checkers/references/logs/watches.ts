@@ -83,7 +83,7 @@ function hasExecution(operations: readonly HistoryOperation[]): boolean {
 function hasAmbiguousEvent(operations: readonly HistoryOperation[]): boolean {
   const unanswered = operations.filter(({ f, outcome }) => outcome === 'info' && (f === 'add' || f === 'append'))
   const delivered = succeeded(operations, 'watch').flatMap(eventsOf)
-  return somePair(unanswered, (a, b) => changesOf(a, delivered).some((event) => changesOf(b, delivered).includes(event)))
+  return somePair(unanswered, (a, b) => a.key === b.key && changesOf(a, delivered).length > 0)
 }
 
 /** The manual gives `unknown` if a response of unknown outcome may have held the events of a gap. A later response must show the gap. */
