@@ -20,10 +20,8 @@ export interface Reference {
   breaksStricterRule?(operations: readonly HistoryOperation[]): boolean
   /** Set if the manual lets the checker pass a history without an execution, provided that the verdict has `notRuledOut`. */
   readonly isInexact?: true
-  /** Whether the manual allows `unknown` for the history, without demanding it. It then does not count towards `maxUnknown`. */
+  /** Whether the manual allows `unknown` for the history, without demanding it. */
   mayBeUnknown?(operations: readonly HistoryOperation[]): boolean
-  /** The largest share of `unknown` among the histories that do not lack evidence. Default 0. Prefer `mayBeUnknown`. */
-  readonly maxUnknown?: number
   /** Returns the history as the checker gets it: in another notation, or enlarged in a way that keeps its verdict. */
   present?(history: readonly HistoryEvent[], random: Random): readonly HistoryEvent[]
 }

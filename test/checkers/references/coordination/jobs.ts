@@ -66,6 +66,7 @@ function deliver(queue: Queue, operation: HistoryOperation): Queue[] {
     .map((job) => changed(queue, job, { ...UNTOUCHED, id, receipt, untilMs, freeMs, unseenSince: null }, receipt))
 }
 
+/** The manual: such a take hides a job for up to its duration, and a user's service "may hide a job for a second more". */
 function deliverUnseen(queue: Queue, { invoke }: HistoryOperation, mayHaveBounds: boolean): Queue[] {
   const hiding = { forMs: durationOf(invoke) + (mayHaveBounds ? 1000 : 0), emptyAtMs: [] }
   return open(queue).map((job) => changed(queue, job, { receipt: null, hiding, unnamedReceipts: job.unnamedReceipts + 1 }))
@@ -92,6 +93,7 @@ function finish(queue: Queue, operation: HistoryOperation, takesAnyReceipt: bool
   const atMs = has(operation, 'atMs') ? factOf(operation, 'atMs') : Number.POSITIVE_INFINITY
   const fitsUnseen = (job: Job): boolean => job.untilMs <= atMs && mayHaveId(queue, job, id) && !queue.receipts.includes(receipt)
   const isOwn = (job: Job): boolean => takesAnyReceipt && job.id === id && queue.receipts.includes(receipt)
+  // The manual: a take of unknown outcome may issue one receipt, and a user's service may accept any of a job's receipts, also twice.
   const isLateReceipt = (job: Job): boolean => takesAnyReceipt && job.isDone && job.unnamedReceipts > 0 && fitsUnseen(job)
   const isLatest = (job: Job): boolean => !job.isDone && (job.hiding === null ? job.receipt === receipt : fitsUnseen(job))
   return queue.jobs
@@ -166,6 +168,25 @@ function lacksEvidence(operations: readonly HistoryOperation[]): boolean {
   return isPossible && (!isAnySeen || !isAccountedFor || mayHideLoss(operations))
 }
 
+/** A `done` of unknown outcome with a receipt that no answer showed would excuse the loss of its job. */
+function hasGuessedReceipt(operations: readonly HistoryOperation[]): boolean {
+  const shown = succeeded(operations, 'take').map(({ completion }) => completion?.facts?.receipt)
+  return attempted(operations, 'done').some(({ outcome, invoke }) => outcome === 'info' && !shown.includes(invoke.value))
+}
+
+/** The manual: if only a length shows the jobs left, a `push` or `done` without an answer by then can make up for a lost job. */
+function hasDoubtfulLength(operations: readonly HistoryOperation[]): boolean {
+  const look = succeeded(operations, 'queue').at(-1)
+  if (look === undefined || jobsLeft(operations, look).length === 0) return false
+  return attempted(operations, 'push', 'done').some(({ begin, end }) => begin < look.end && end > look.begin)
+}
+
+/** The manual allows `unknown` if only a `take` of unknown outcome explains a job's absence. */
+function needsUnansweredTake(operations: readonly HistoryOperation[]): boolean {
+  const others = operations.filter(({ f, outcome }) => f !== 'take' || outcome !== 'info')
+  return others.length < operations.length && hasExecution(operations) && !hasExecution(others)
+}
+
 export const JOBS: readonly Reference[] = [true, false].map((reportsTimes) => ({
   name: reportsTimes ? "jobs with the service's times" : "jobs with the ledger's bounds",
   // The ledger numbers the receipts itself, so none can repeat there.
@@ -174,7 +195,6 @@ export const JOBS: readonly Reference[] = [true, false].map((reportsTimes) => ({
   hasExecution,
   // The manual: "Reported times also order requests that overlap." An empty take at 100 ms is not explained by a `done` at 105 ms.
   breaksStricterRule: (operations) => !runs(operations, () => true, { followsClock: true }),
-  // An edit can leave a `done` whose receipt only a take of unknown outcome explains.
-  maxUnknown: 0.02,
+  mayBeUnknown: (operations) => [hasGuessedReceipt, hasDoubtfulLength, needsUnansweredTake].some((holds) => holds(operations)),
   lacksEvidence,
 }))
