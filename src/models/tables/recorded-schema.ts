@@ -1,6 +1,8 @@
 import type { ResultFacts } from '../../protocol/machine.ts'
 import { builtInTable } from './built-in-tables.ts'
 import { parseTableDefinitions } from './definition-parser.ts'
+import { normalizePrimaryKey } from './primary-keys.ts'
+import { parseFragmentScan, type TableRow } from './table-row.ts'
 import { buildTable, type FragmentedTable } from './table-schema.ts'
 
 /**
@@ -12,4 +14,12 @@ export function tableFromFacts(name: string, { cut }: ResultFacts): FragmentedTa
   const userTable = typeof declared === 'string' ? undefined : declared.find((table) => table.name === name)
   const definition = userTable ?? builtInTable(name, String(cut))
   return definition === null ? null : buildTable(definition, null)
+}
+
+/**
+ * Parses the rows that a history records as an operation's result, into a map by primary key. Keys are normalised to Unicode NFC, because
+ * histories from earlier releases may hold them in another form.
+ */
+export function rowsFromFact(fact: string | number | undefined): ReadonlyMap<string, TableRow> {
+  return new Map([...parseFragmentScan(String(fact ?? ''))].map(([key, row]) => [normalizePrimaryKey('NFC', key), row]))
 }

@@ -4,15 +4,18 @@ import { parseInsertRow, parseRowUpdate } from './statements.ts'
 import { primaryKeyOf, type TableRow } from './table-row.ts'
 import type { FragmentedTable } from './table-schema.ts'
 
-interface RowWrite {
+export interface RowWrite {
   readonly operation: RecordedOperation
   readonly sets: TableRow
 }
 
 const MAX_POSSIBLE_ROWS = 4_096
 
+/** Says for some columns which of their values are wanted. */
+export type ColumnTests = ReadonlyMap<string, (value: string | null) => boolean>
+
 /** The start and end of a read, as positions in the history. */
-type ReadInterval = Pick<RecordedOperation, 'begin' | 'end'>
+export type ReadInterval = Pick<RecordedOperation, 'begin' | 'end'>
 
 /** The writes of one row that may have taken effect: those that were acknowledged, and those of unknown outcome. */
 export class RowWriteHistory {
@@ -36,9 +39,9 @@ export class RowWriteHistory {
     return this.#writes.some(({ operation }) => isInsert(operation) && operation.begin < end)
   }
 
-  /** Whether a write overlapped the read. A write of unknown outcome counts as never ending, so it overlaps all later reads. */
-  hasConcurrentWrite({ begin, end }: ReadInterval): boolean {
-    return this.#writes.some(({ operation }) => operation.begin < end && operation.end > begin)
+  /** Returns the writes that overlapped the read. A write of unknown outcome counts as never ending, so it overlaps all later reads. */
+  concurrentWrites({ begin, end }: ReadInterval): readonly RowWrite[] {
+    return this.#writes.filter(({ operation }) => operation.begin < end && operation.end > begin)
   }
 
   /** Returns the values that a read may see in a column: all that were written, except those certainly overwritten before the read. */
@@ -58,14 +61,16 @@ export class RowWriteHistory {
   }
 
   /**
-   * Whether `row` can result from one insert followed by atomic updates, in an order consistent with real time. All acknowledged updates
-   * must be used; those of unknown outcome are optional. The order is built backwards. An update can come last if the row has all its
+   * Whether `row` can result from one insert followed by atomic updates, in an order consistent with real time. The updates that were
+   * acknowledged before the read must be used; the others are optional. `row` may have only some of the columns.
+   *
+   * The order is built backwards. An update can come last if the row has all its
    * values, and the columns that it sets then no longer constrain earlier writes. Of several candidates, the one that ended last is taken,
    * because it rules out the fewest others; so no backtracking is needed. Each round accounts for at least one column, so the loop ends.
    */
   canProduce(row: TableRow, read: ReadInterval): boolean {
     const writes = this.#writes.filter(({ operation }) => operation.begin < read.end)
-    const updates = writes.filter(({ operation }) => !isInsert(operation))
+    const updates = writes.filter(({ operation }) => !isInsert(operation)).map((write) => asKnownAt(read.begin, write))
     const unexplained = new Set(row.keys())
     const agrees = ({ sets }: RowWrite): boolean =>
       [...sets].every(([column, value]) => !unexplained.has(column) || row.get(column) === value)
@@ -93,16 +98,38 @@ export class RowWriteHistory {
     }
   }
 
-  /** Returns the rows that the read can see. There is none if two acknowledged inserts differ, and null if there are too many to try. */
-  possibleRows(columns: readonly string[], read: ReadInterval): readonly TableRow[] | null {
-    let rows: TableRow[] = [new Map()]
-    for (const column of columns) {
-      const values = [...new Set(this.possibleValues(column, read))]
-      if (rows.length * values.length > MAX_POSSIBLE_ROWS) return null
-      rows = rows.flatMap((row) => values.map((value) => new Map(row).set(column, value)))
+  /** Whether the read can see, at one moment, values in `columns` that pass `tests`. Returns null if there are too many rows to try. */
+  canShow(columns: readonly string[], tests: ColumnTests, read: ReadInterval): boolean | null {
+    const choices = columns
+      .filter((column) => tests.has(column) || this.#differsAmongInserts(column, read))
+      .map((column) => ({ column, values: [...new Set(this.possibleValues(column, read))].filter(tests.get(column) ?? (() => true)) }))
+    if (choices.some(({ values }) => values.length === 0)) return false
+    let tried = 0
+    for (const row of combinationsOf(choices)) {
+      if (this.canProduce(row, read)) return true
+      if (++tried > MAX_POSSIBLE_ROWS) return null
     }
-    return rows.filter((row) => this.canProduce(row, read))
+    return false
   }
+
+  /** Such a column fits no read until an update has set it, so it matters even to a read that does not show it. */
+  #differsAmongInserts(column: string, { end }: ReadInterval): boolean {
+    const inserts = this.#writes.filter(({ operation }) => isInsert(operation) && operation.begin < end)
+    return new Set(inserts.map(({ sets }) => sets.get(column))).size > 1
+  }
+}
+
+function* combinationsOf(choices: readonly { readonly column: string; readonly values: readonly (string | null)[] }[]): Iterable<TableRow> {
+  const [first, ...rest] = choices
+  if (first === undefined) yield new Map()
+  else for (const row of combinationsOf(rest)) for (const value of first.values) yield new Map(row).set(first.column, value)
+}
+
+/** A write that was not yet answered at that position counts as one of unknown outcome. */
+function asKnownAt(position: number, write: RowWrite): RowWrite {
+  const { operation } = write
+  if (operation.outcome !== 'ok' || operation.end < position) return write
+  return { ...write, operation: { ...operation, outcome: 'info', end: Number.POSITIVE_INFINITY } }
 }
 
 function latestBegin(writes: readonly RowWrite[]): number {

@@ -88,3 +88,11 @@ export function matchesQuery(row: ReadonlyMap<string | null, string | null>, { w
     ranges.every((range) => rangeContains(range.column.kind, range, row.get(range.column.name) ?? null))
   )
 }
+
+/** Whether a value meets the query's conditions on its column. */
+export function meetsConditions({ where, ranges }: SelectQuery, name: string, value: string | null): boolean {
+  return (
+    (!where.has(name) || where.get(name) === value) &&
+    ranges.every((range) => range.column.name !== name || rangeContains(range.column.kind, range, value))
+  )
+}

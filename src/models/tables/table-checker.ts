@@ -1,16 +1,15 @@
 /** The `tables` checker for histories of table statements. */
 
 import type { ModeStore, RecordedOperation, StoreVerdict } from '../../protocol/mode-specific-store.ts'
-import { groupBy } from '../../util/group-by.ts'
 import { plural } from '../../util/plural.ts'
 import { BUILT_IN_TABLE_NAMES } from './built-in-tables.ts'
 import { formatFieldValue } from './field-syntax.ts'
-import { comparePrimaryKeys, normalizePrimaryKey } from './primary-keys.ts'
-import { tableFromFacts } from './recorded-schema.ts'
+import { comparePrimaryKeys } from './primary-keys.ts'
+import { rowsFromFact, tableFromFacts } from './recorded-schema.ts'
 import { type RowWriteHistory, writeHistoriesByRow } from './row-write-history.ts'
-import { matchesQuery, parseSelectQuery, type SelectQuery } from './select-query.ts'
+import { checkSelects } from './select-checker.ts'
 import { type KeyedRow, reconstructRows } from './statements.ts'
-import { columnNames, formatTableRow, parseFragmentScan, primaryKeyColumns, type TableRow } from './table-row.ts'
+import { columnNames, formatTableRow, primaryKeyColumns, type TableRow } from './table-row.ts'
 import { columnOf, type FragmentedTable, fragmentAccepts, TABLE_OPERATIONS } from './table-schema.ts'
 
 /**
@@ -57,14 +56,6 @@ function checkTableHistory(history: readonly RecordedOperation[]): StoreVerdict 
     why: `${name}: ${plural(rows.length, 'row')}, each complete, in the right fragment, and with the written values`,
     witness: [],
   }
-}
-
-/**
- * Parses the rows that a history records as an operation's result, into a map by primary key. Keys are normalised to Unicode NFC, because
- * histories from earlier releases may hold them in another form.
- */
-function rowsFromFact(fact: string | number | undefined): ReadonlyMap<string, TableRow> {
-  return new Map([...parseFragmentScan(String(fact ?? ''))].map(([key, row]) => [normalizePrimaryKey('NFC', key), row]))
 }
 
 function invalid(why: string, formatCell: readonly RecordedOperation[]): StoreVerdict {
@@ -129,56 +120,4 @@ function isImpossibleValue(written: RowWriteHistory, column: string, row: TableR
 
 function formatCell(row: TableRow, column: string): string {
   return formatFieldValue(row.get(column) ?? null)
-}
-
-/** Finds a successful select that omitted a matching row, returned a row that does not match, or returned a stale value. */
-function checkSelects(
-  table: FragmentedTable,
-  operations: readonly RecordedOperation[],
-  written: ReadonlyMap<string, RowWriteHistory>,
-): StoreVerdict | null {
-  let unjudged: StoreVerdict | null = null
-  for (const select of operations) {
-    const query = select.f === 'select' && select.outcome === 'ok' ? parseSelectQuery(table, select.value) : ''
-    if (typeof query === 'string') continue
-    const answered = groupBy(
-      String(select.facts?.rows ?? '')
-        .split('\n')
-        .flatMap((line) => [...rowsFromFact(line)]),
-      ([key]) => key,
-    )
-    for (const [key, row] of written) {
-      // Skip a row that was written during the select, which may see only part of that write, or a row that need not exist yet.
-      if (row.hasConcurrentWrite(select) || !row.mustExist(select) || !row.hasInsert(select)) continue
-      const name = `${table.name}: ${`${select.client}'s select ${select.value}`.trim()}`
-      const possible = row.possibleRows(columnNames(table), select)
-      if (possible === null) unjudged ??= { verdict: 'unknown', why: `${name} met too many concurrent writes of row ${key}`, witness: [] }
-      const fault =
-        possible === null
-          ? null
-          : findSelectFault(
-              key,
-              (answered.get(key) ?? []).map(([, shown]) => shown),
-              possible,
-              query,
-            )
-      if (fault !== null) return invalid(`${name} ${fault}`, [...row.operations, select])
-    }
-  }
-  return unjudged
-}
-
-function findSelectFault(
-  key: string,
-  [found, again]: readonly TableRow[],
-  possible: readonly TableRow[],
-  query: SelectQuery,
-): string | null {
-  if (possible.length === 0) return `read row ${key}, which was inserted twice with different values`
-  if (again !== undefined) return `returned row ${key} twice`
-  const matching = possible.filter((row) => matchesQuery(row, query))
-  if (found === undefined) return matching.length === possible.length ? `did not show row ${key}` : null
-  const wrongColumns = matching.map((row) => query.show.find((column) => found.get(column) !== row.get(column)))
-  if (matching.length === 0) return `returned row ${key}, which does not match the query`
-  return wrongColumns.includes(undefined) ? null : `did not return the last written value of column ${wrongColumns[0]} in row ${key}`
 }

@@ -1,15 +1,17 @@
 /** The reference for `tables`. Each row is a state machine of its own: one insert, then whole updates. */
 import type { HistoryOperation } from '../../../../src/history/operation-pairing.ts'
 import { attempted, possible, type Reference, succeeded } from '../reference.ts'
-import { EMPTY_ROW, formatRow, type Layout, parseWrite, type Row, selectLines } from './table-rows.ts'
+import { BY_COLUMNS, BY_ROWS, EMPTY_ROW, formatRow, type Layout, parseWrite, type Row, selectLines } from './table-rows.ts'
 import { TABLE_FAULTS, TableStore } from './table-store.ts'
 
 const plateOf = ({ f, invoke }: HistoryOperation): string => parseWrite(f, invoke.value)[0]
 
-function linesOf({ completion }: HistoryOperation, fact: string, plate: string): string {
+function copiesOf({ completion }: HistoryOperation, fact: string, plate: string): string[] {
   const lines = String(completion?.facts?.[fact] ?? '').split('\n')
-  return lines.filter((line) => line.startsWith(`${plate} `)).join()
+  return lines.filter((line) => line.startsWith(`${plate} `))
 }
+
+const linesOf = (read: HistoryOperation, fact: string, plate: string): string => copiesOf(read, fact, plate).join()
 
 function shows(layout: Layout, read: HistoryOperation, plate: string, row: Row | null): boolean {
   if (read.f === 'select') return linesOf(read, 'rows', plate) === (row === null ? '' : selectLines(read.invoke.value, plate, row).join())
@@ -19,8 +21,7 @@ function shows(layout: Layout, read: HistoryOperation, plate: string, row: Row |
 }
 
 /**
- * A read is no snapshot, so it may show anything of a row that is written meanwhile. A write of unknown outcome may be under way at any
- * later time, but the last `table` must show all of it or nothing.
+ * A write of unknown outcome may be under way at any later time, but the last `table` must show all of it or nothing.
  */
 function isWrittenDuring(read: HistoryOperation, write: HistoryOperation, isLast: boolean): boolean {
   const end = isLast && write.outcome === 'info' ? write.begin : write.end
@@ -61,19 +62,55 @@ function cellsOf(read: HistoryOperation, plate: string): string[] {
   return [0, 1, 2].flatMap((at) => linesOf(read, `rows${at}`, plate).split(' ').slice(1))
 }
 
+/** Returns every state of the row that the read can meet. */
+function statesAt(read: HistoryOperation, writes: readonly HistoryOperation[]): Stored[] {
+  // An update that precedes every acknowledged insert shows that the row may be from an earlier run.
+  const insertedFrom = Math.min(...succeeded(writes, 'insert').map(({ begin }) => begin))
+  const mayBeOlder = writes.some(({ f, end }) => f === 'update' && end <= insertedFrom)
+  const states: Stored[] = []
+  possible<Stored>([...writes, read], null, (stored, operation) => {
+    if (operation !== read) return afterWrite(stored, operation, mayBeOlder)
+    states.push(stored)
+    return []
+  })
+  return states
+}
+
+const rowOf = (stored: Stored): Row | null => stored && { ...stored.inserted, ...stored.updated }
+const isReadable = (row: Row): boolean => !Object.values(row).includes('both')
+const isComplete = (row: Row | null): row is Row => row !== null && Object.keys(EMPTY_ROW).every((column) => column in row)
+
 /** Each read is judged by itself. */
 function explains(layout: Layout, read: HistoryOperation, plate: string, writes: readonly HistoryOperation[]): boolean {
-  const inserts = writes.filter(({ f }) => f === 'insert')
-  // An update that precedes every acknowledged insert shows that the row may be from an earlier run.
-  const insertedFrom = Math.min(...succeeded(inserts, 'insert').map(({ begin }) => begin))
-  const mayBeOlder = writes.some(({ f, end }) => f === 'update' && end <= insertedFrom)
-  return possible<Stored>([...writes, read], null, (stored, operation) => {
-    if (operation !== read) return afterWrite(stored, operation, mayBeOlder)
-    if (inserts.length === 0) return showsOlderRow(read, plate, stored) ? [stored] : []
-    const row = stored && { ...stored.inserted, ...stored.updated }
-    if (row !== null && Object.keys(EMPTY_ROW).some((column) => !(column in row))) return []
-    return !Object.values(row ?? {}).includes('both') && shows(layout, read, plate, row) ? [stored] : []
+  return statesAt(read, writes).some((stored) => {
+    if (!writes.some(({ f }) => f === 'insert')) return showsOlderRow(read, plate, stored)
+    const row = rowOf(stored)
+    return (row === null || (isComplete(row) && isReadable(row))) && shows(layout, read, plate, row)
   })
+}
+
+/** The manual's list under "Tables", for a `select` of an inserted row while updates may be under way. */
+function explainsDuringUpdates(layout: Layout, select: HistoryOperation, plate: string, writes: readonly HistoryOperation[]): boolean {
+  // "An update that sets the column which splits the rows may move the row."
+  const moves = writes.filter(
+    ({ f, invoke, end }) => layout === BY_ROWS && f === 'update' && end > select.begin && 'city' in parseWrite(f, invoke.value)[1],
+  )
+  // "Each copy may be as old as the start of that update."
+  const since = Math.min(select.begin, ...moves.map(({ begin }) => begin))
+  // "An update that overlaps a select counts as one of unknown outcome."
+  const seen = writes.map((write): HistoryOperation => {
+    return write.f === 'update' && write.end > since ? { ...write, outcome: 'info', end: Number.POSITIVE_INFINITY } : write
+  })
+  const rows = statesAt(select, seen).map(rowOf).filter(isComplete)
+  if (layout === BY_COLUMNS) {
+    // "The select reads each fragment at its own moment."
+    const [left, right] = [0, 1].map((at) => rows.map((row) => layout.split(row)[at]).filter(isReadable))
+    return left.some((one) => right.some((other) => shows(layout, select, plate, { ...one, ...other })))
+  }
+  const readable = rows.filter(isReadable)
+  if (moves.length === 0) return readable.some((row) => shows(layout, select, plate, row))
+  const lines = readable.flatMap((row) => selectLines(select.invoke.value, plate, row))
+  return readable.length > 0 && copiesOf(select, 'rows', plate).every((copy) => lines.includes(copy))
 }
 
 function hasExecution(layout: Layout, operations: readonly HistoryOperation[]): boolean {
@@ -83,8 +120,11 @@ function hasExecution(layout: Layout, operations: readonly HistoryOperation[]): 
     [...succeeded(operations, 'select'), ...last].every((read) => {
       const writes = allWrites.filter((write) => plateOf(write) === plate && write.begin < read.end)
       if (writes.length === 0) return read.f === 'select' || isWhole(layout, read, plate)
-      if (writes.some((write) => isWrittenDuring(read, write, last.includes(read)))) return true
-      return explains(layout, read, plate, writes)
+      const underWay = writes.filter((write) => isWrittenDuring(read, write, last.includes(read)))
+      if (underWay.length === 0) return explains(layout, read, plate, writes)
+      // The manual leaves out a row that is written during the last `table`, inserted during a `select`, or from an earlier run.
+      const isLeftOut = read.f === 'table' || underWay.some(({ f }) => f === 'insert') || !writes.some(({ f }) => f === 'insert')
+      return isLeftOut || explainsDuringUpdates(layout, read, plate, writes)
     }),
   )
 }
