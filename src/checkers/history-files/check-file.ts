@@ -8,7 +8,7 @@ import { checkTransactionBytes } from '../transactions/check-transaction-file.ts
 import { bankWithTotal, historyFileModels, historyModelNames } from './checkers-by-model.ts'
 import { type ModelOptions, transactionKindOf, validateModelOptions } from './model-options.ts'
 import { StepTableReader } from './step-table-reader.ts'
-import { describeOutOfScope, rejectUnsupportedOperations } from './supported-operations.ts'
+import { describeOutOfScope, otherObjectTest, rejectUnsupportedOperations } from './supported-operations.ts'
 import { normalizeValues } from './value-normalization.ts'
 
 /** Default limits for checking a history file: one minute, and four million search states (about 1 GB). */
@@ -40,7 +40,9 @@ export async function checkHistoryBytes(
     ? importHistory(bytes, file)
     : importPacked(bytes, file, (eventAt) => new StepTableReader(semantics, eventAt)))
   if ('result' in history) return withNotes(judgeSteps(history.result.table, history.result.counts, limits), history.notes)
-  const { events: drafts, faults, lines, notes: parseNotes } = history
+  const { events: all, faults, lines, notes: parseNotes } = history
+  const isOfOtherObject = otherObjectTest(all, checker)
+  const drafts = all.filter((event) => !isOfOtherObject(event))
   try {
     const { events, notes: valueNotes, asWritten } = normalizeValues(drafts, checker.values ?? 'fixed')
     rejectUnsupportedOperations(events, model)
@@ -48,10 +50,11 @@ export async function checkHistoryBytes(
     return withNotes({ ...result, witness: result.witness.map(asWritten) }, [
       ...parseNotes,
       ...valueNotes,
-      ...describeOutOfScope(events, checker),
+      ...describeOutOfScope(all, checker),
     ])
   } catch (error) {
-    if (error instanceof BadHistory) throw new BadHistory(lines[error.line - 1] ?? error.line, error.why, file)
-    throw error
+    if (!(error instanceof BadHistory)) throw error
+    const positions = [...all.entries()].flatMap(([at, event]) => (isOfOtherObject(event) ? [] : at))
+    throw new BadHistory(lines[positions[error.line - 1] ?? -1] ?? error.line, error.why, file)
   }
 }

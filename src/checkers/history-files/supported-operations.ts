@@ -1,8 +1,9 @@
-/** The operations that each model supports. A history with any other operation is rejected, because its effect is unknown. */
+/** The operations that each model supports. Those of other objects are skipped. Any other is rejected, because its effect is unknown. */
 import { BadHistory } from '../../history/bad-history-error.ts'
 import type { HistoryEvent } from '../../history/event-types.ts'
 import { isProcessLabel } from '../../history/process-label.ts'
 import { modeStoreOf } from '../../models/mode-stores.ts'
+import { storeOf } from '../../models/operations.ts'
 import type { CheckSpec } from '../checker.ts'
 import { countKinds } from '../scope.ts'
 import { storeOfOperation } from '../subhistory-check.ts'
@@ -18,7 +19,7 @@ const OPERATIONS_BY_MODEL: Readonly<Record<string, { readonly asks: readonly str
   set: { asks: ['add', 'read'], stored: STORE_OPERATIONS },
   'set-full': { asks: ['add', 'read'], stored: STORE_OPERATIONS },
   counter: { asks: ['add', 'read'], stored: STORE_OPERATIONS },
-  queue: { asks: ['enqueue', 'dequeue'] },
+  queue: { asks: ['enqueue', 'dequeue', 'push', 'take', 'done', 'queue'] },
   'at-least-once': { asks: ['push', 'take', 'enqueue', 'dequeue'] },
   bank: { asks: ['transfer', 'read'] },
   watches: { asks: ['watch', ...KEY_VALUE_OPERATIONS] },
@@ -27,15 +28,50 @@ const OPERATIONS_BY_MODEL: Readonly<Record<string, { readonly asks: readonly str
 /** These models look only at whether an operation completed. */
 const ACCEPT_ANY_OPERATION: ReadonlySet<string> = new Set(['availability', 'available'])
 
-export function rejectUnsupportedOperations(history: readonly HistoryEvent[], model: string): void {
-  if (ACCEPT_ANY_OPERATION.has(model)) return
+/** An event before or after its values are normalized. */
+type NamedEvent = Omit<HistoryEvent, 'value' | 'was'>
+
+function isFromLab({ client }: NamedEvent): boolean {
+  return client !== undefined && !isProcessLabel(client)
+}
+
+function operationsOfModel(history: readonly NamedEvent[], model: string): { asks: readonly string[]; supported: ReadonlySet<string> } {
   const { asks, stored } = OPERATIONS_BY_MODEL[model] ?? { asks: KEY_VALUE_OPERATIONS }
-  const supported = new Set(stored !== undefined && !history.some(({ f }) => f === 'read') ? [...asks, ...stored] : asks)
+  return { asks, supported: new Set(stored !== undefined && !history.some(({ f }) => f === 'read') ? [...asks, ...stored] : asks) }
+}
+
+/** Returns a test for the operations that belong to no store but that of keys, as every unknown one does. */
+function keyValueTest(history: readonly NamedEvent[]): (f: string) => boolean {
   // Detect a mode's own store by the shape of the whole event, not by the operation name alone: other systems also use names such as
   // `insert`.
-  const usesModeStore = history.some((event) => !supported.has(event.f) && modeStoreOf(event.f)?.matches(event) === true)
-  const isKeyValueOperation = (f: string): boolean => storeOfOperation(f) === 'keys' || (modeStoreOf(f) !== null && !usesModeStore)
-  const at = history.findIndex(({ f, about }) => about === undefined && !supported.has(f) && isKeyValueOperation(f))
+  const usesModeStore = history.some((event) => modeStoreOf(event.f)?.matches(event) === true)
+  return (f) => storeOfOperation(f) === 'keys' || (modeStoreOf(f) !== null && !usesModeStore)
+}
+
+/**
+ * Returns a test for the events of objects that the model does not judge. An operation of keys counts only beside operations of the model,
+ * and only on another key than theirs. Otherwise the model is the wrong one, or the history has other names for its operations, as `put`
+ * for `enqueue`.
+ */
+export function otherObjectTest(history: readonly NamedEvent[], { name, of }: CheckSpec): (event: NamedEvent) => boolean {
+  if (ACCEPT_ANY_OPERATION.has(name)) return () => false
+  const { supported } = operationsOfModel(history, name)
+  const isKeyValue = keyValueTest(history)
+  const own = history.filter(({ f, about }) => about === undefined && supported.has(f))
+  // The lab's queues have names of their own, so a key may have the same.
+  const ownKeys = new Set(own.filter((event) => storeOf(event.f) !== 'queues' || !isFromLab(event)).map(({ key }) => key))
+  return ({ f, key, about }) => {
+    if (about !== undefined || supported.has(f)) return false
+    if (!isKeyValue(f)) return storeOfOperation(f) !== of
+    return KEY_VALUE_OPERATIONS.includes(f) && own.length > 0 && key !== null && !ownKeys.has(key)
+  }
+}
+
+export function rejectUnsupportedOperations(history: readonly HistoryEvent[], model: string): void {
+  if (ACCEPT_ANY_OPERATION.has(model)) return
+  const { asks, supported } = operationsOfModel(history, model)
+  const isKeyValue = keyValueTest(history)
+  const at = history.findIndex(({ f, about }) => about === undefined && !supported.has(f) && isKeyValue(f))
   if (at === -1) {
     if (OPERATIONS_BY_MODEL[model] === undefined) rejectListAppends(history)
     return
@@ -49,12 +85,16 @@ export function rejectUnsupportedOperations(history: readonly HistoryEvent[], mo
   throw new BadHistory(at + 1, `${why}${help}`)
 }
 
-/** Returns a note on the data operations that the model skips, because they belong to another store or to a user's protocol. */
-export function describeOutOfScope(history: readonly HistoryEvent[], { name, of }: CheckSpec): readonly string[] {
+/** Returns a note on the data operations that the model skips, because they belong to another object or to a user's protocol. */
+export function describeOutOfScope(history: readonly NamedEvent[], checker: CheckSpec): readonly string[] {
+  const { name, of } = checker
   if (ACCEPT_ANY_OPERATION.has(name)) return []
+  const isOfOtherObject = otherObjectTest(history, checker)
   const isInScope = (f: string): boolean =>
     of === undefined || storeOfOperation(f) === of || OPERATIONS_BY_MODEL[name]?.asks.includes(f) === true
-  const skipped = history.filter(({ type, f, about }) => type === 'invoke' && (about === 'own' || (about === undefined && !isInScope(f))))
+  const isSkipped = (event: NamedEvent): boolean =>
+    event.about === 'own' || isOfOtherObject(event) || (event.about === undefined && !isInScope(event.f))
+  const skipped = history.filter((event) => event.type === 'invoke' && isSkipped(event))
   return skipped.length === 0
     ? []
     : [`these operations were not checked, because ${name} does not support them: ${countKinds(skipped.map(({ f }) => f))}`]
@@ -62,7 +102,7 @@ export function describeOutOfScope(history: readonly HistoryEvent[], { name, of 
 
 /** Rejects other tools' list-append histories: our models treat `append` as concatenation and would mistake a list for siblings. */
 function rejectListAppends(history: readonly HistoryEvent[]): void {
-  if (history.some(({ client }) => client !== undefined && !isProcessLabel(client))) return
+  if (history.some(isFromLab)) return
   const appended = new Set(history.filter(({ f }) => f === 'append').map(({ key, value }) => `${key}\n${String(value)}`))
   if (appended.size === 0) return
   const at = history.findIndex(
