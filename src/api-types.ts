@@ -211,6 +211,8 @@ export interface Verdict {
   readonly evidence?: { readonly observations: number; readonly lastNs: number | null }
   /** Present if a `valid` rests only on evidence from before the last change. It says which one. */
   readonly notJudged?: string
+  /** Present if a `valid` leaves something open, because the history hides it or checking it is too costly. It says what. */
+  readonly notRuledOut?: string
   /** Present if a simulated lab gave the verdict. */
   readonly simulated?: Simulation
   /** The cycle of transactions that decided the verdict, if one did. Each transaction must precede the next, and the last the first. */

@@ -43,7 +43,7 @@ export interface VerdictDetails {
   readonly open: number
   /** What is in the check's scope but was not judged, one clause each. A verdict with any is never `valid`; see `withLeftOut`. */
   readonly leftOut?: readonly string[]
-  /** What a `valid` has not ruled out, because checking it is too costly or the history hides it. `why` ends with this clause. */
+  /** What a `valid` has not ruled out, because checking it is too costly or the history hides it. A checker ends `why` with this clause. */
   readonly notRuledOut?: string
   /** Set by the lab if all the evidence of a `valid` is older than the last change: one clause that says so. */
   readonly notJudged?: string

@@ -23,15 +23,17 @@ export function invalid(why: string, proof: readonly HistoryOperation[]): Judgem
   return { verdict: 'invalid', why, witness: eventsOfOperations(proof) }
 }
 
-/** Returns the first violation, else the first undecided judgement. The result is explained only if every item is. */
+/** Returns the first violation, else the first undecided judgement. The result is explained only if every item is, and keeps all caveats. */
 export function judgeEach<T>(items: Iterable<T>, rule: (item: T) => Judgement): Judgement {
-  let worst = EXPLAINED
+  let firstUndecided: Judgement | undefined
+  let caveats: Set<string> | undefined
   for (const item of items) {
     const judgement = rule(item)
     if (judgement.verdict === 'invalid') return judgement
-    if (worst.verdict === 'valid' && (judgement.verdict === 'unknown' || judgement.notRuledOut !== undefined)) worst = judgement
+    if (judgement.verdict === 'unknown') firstUndecided ??= judgement
+    else if (judgement.notRuledOut !== undefined) caveats = (caveats ?? new Set<string>()).add(judgement.notRuledOut)
   }
-  return worst
+  return firstUndecided ?? (caveats === undefined ? EXPLAINED : valid('', [...caveats].join('; ')))
 }
 
 /** Like `judgeEach`, for several rules. No rule runs after one has found a violation. */

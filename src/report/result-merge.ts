@@ -6,6 +6,7 @@ import { joinOmitted, type OmittedRounds } from './omitted-rounds.ts'
 import { isChaosCoverage, isSavedResult, isWarning, upgradeSuite } from './recording/saved-result-schema.ts'
 import type { RunResult, SuiteResult } from './result.ts'
 import { distinctWarnings } from './run-warnings.ts'
+import type { Caveat } from './warning.ts'
 
 type StoredRun = RunResult & { readonly searches?: readonly SuiteResult[] }
 
@@ -22,7 +23,13 @@ const isRunResult = fields<StoredRun>({
   unwritten: optional(list(text)),
   shards: optional(list(text)),
   missing: optional(list(text)),
-  omitted: optional(fields<OmittedRounds>({ passed: number, chaos: optional(isChaosCoverage) })),
+  omitted: optional(
+    fields<OmittedRounds>({
+      passed: number,
+      chaos: optional(isChaosCoverage),
+      caveats: optional(list(fields<Caveat>({ name: text, notRuledOut: text }))),
+    }),
+  ),
   ms: number,
 })
 

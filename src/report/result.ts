@@ -128,6 +128,8 @@ export type CheckResult = Verdict & {
 export interface NamedVerdict {
   readonly name: string
   readonly verdict: Verdict['verdict']
+  /** What a `valid` leaves open. */
+  readonly notRuledOut?: string
 }
 
 export interface HealthSpan {

@@ -50,6 +50,13 @@ export interface LabNote extends Omit<LabWarning, 'code'> {
     | 'unmasked-file'
 }
 
+/** What the pass of a check leaves open. Like a note, it never changes a verdict. */
+export interface Caveat {
+  /** The name of the check. */
+  readonly name: string
+  readonly notRuledOut: string
+}
+
 /** Returns the warnings of one file in the order of their lines, each once. */
 export function warningsOfFile(file: string, warnings: readonly LabWarning[]): readonly LabWarning[] {
   const distinct = new Map(warnings.map((warning) => [`${warning.line} ${warning.code} ${warning.message}`, { ...warning, file }]))

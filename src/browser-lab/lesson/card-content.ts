@@ -8,7 +8,7 @@ import { capitalise, isCheckStep, joinWithAnd } from '../../course/lessons/playe
 import type { LabBlock, Prediction } from '../../lab/language/lab-file/lab-file-types.ts'
 import type { Mode } from '../../protocol/mode.ts'
 import { exitOfSuite, statusOfCheck, unexplainedIncidents } from '../../report/exit-codes.ts'
-import { formatCheckVerdict } from '../../report/formats/reporter-phrases.ts'
+import { formatCheckVerdict, formatVerdictWithCaveat } from '../../report/formats/reporter-phrases.ts'
 import { exit } from '../../util/exit-code-table.ts'
 import { plural } from '../../util/plural.ts'
 import type { Card } from './cards.ts'
@@ -185,6 +185,6 @@ function verdictBody(state: PlayState, { suite, next }: LessonOutcome): Body {
   if (open > 0)
     lines.push(['warn', `You left ${plural(open, 'question')} without an answer. A lesson that you hand in needs an answer to each.`])
   if (next !== null) lines.push(['dim', literal(`Next: ${next.title}`)])
-  const verdicts = suite.checks.map((check) => `${check.name}: ${formatCheckVerdict(check)}`)
+  const verdicts = suite.checks.map((check) => `${check.name}: ${formatVerdictWithCaveat(check)}`)
   return { lines, ...(verdicts.length > 0 && { details: { summary: 'The final checks', lines: verdicts } }) }
 }

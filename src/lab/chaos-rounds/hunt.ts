@@ -1,6 +1,7 @@
 /** Plays the rounds of `splitbrain chaos --for` in batches, and keeps the result of any length of time small. */
 
 import { MAX_EXTRA_FAULT_MS } from '../../protocol/mode-chaos.ts'
+import { caveatsOfSuite } from '../../report/caveats.ts'
 import { exitOfSuite } from '../../report/exit-codes.ts'
 import { joinOmitted, type OmittedRounds } from '../../report/omitted-rounds.ts'
 import type { RunResult, SuiteResult } from '../../report/result.ts'
@@ -54,7 +55,7 @@ function mayGoOn(suites: readonly SuiteResult[], stopsAtViolation: boolean): boo
 function withoutEarlyPasses(run: RunResult): RunResult {
   const early = run.suites.filter((suite) => exitOfSuite(suite) === exit.passed).slice(0, -MAX_LISTED_PASSES)
   if (early.length === 0) return run
-  const counted = early.map(({ exercised }): OmittedRounds => ({ passed: 1, chaos: exercised?.chaos }))
+  const counted = early.map((suite): OmittedRounds => ({ passed: 1, chaos: suite.exercised?.chaos, caveats: caveatsOfSuite(suite) }))
   return {
     ...run,
     suites: run.suites.filter((suite) => !early.includes(suite)),

@@ -1,6 +1,7 @@
 /** Judges the whole history of a lab's last cluster, for the tables that compare runs. These verdicts decide no exit code. */
 import { checkCatalog } from '../../checkers/catalog.ts'
 import type { Verdict } from '../../checkers/checker.ts'
+import { namedVerdict } from '../../report/caveats.ts'
 import type { NamedVerdict } from '../../report/result.ts'
 import { checksInUse, judgeWithoutReads, withCaveat } from '../expect/checks/check-runner.ts'
 import { findModeCheck } from '../expect/checks/mode-checks.ts'
@@ -25,18 +26,18 @@ export async function judgeWholeHistory(
   const latest = sessionChecks(run.checked, run.history.settle(), run.mode).filter(
     ({ name }) => findModeCheck(run, name)?.reads !== 'states',
   )
-  const verdicts = new Map(latest.map(({ name, verdict }) => [name, verdict]))
+  const verdicts = new Map(latest.map((check) => [check.name, namedVerdict(check.name, check)]))
   const judgesKeys = checksInUse(run).some((name) => checkCatalog.get(name)?.of === 'keys')
   for (const name of new Set([...verdicts.keys(), ...(addsLinearizable && judgesKeys ? [LINEARIZABLE] : [])])) {
-    if (verdicts.get(name) === 'invalid' || finalChecks.some((check) => check.name === name)) continue
+    if (verdicts.get(name)?.verdict === 'invalid' || finalChecks.some((check) => check.name === name)) continue
     const verdict = await judgeAgain(run, name, signal)
     if (verdict === null) continue
-    verdicts.set(name, verdict.verdict)
+    verdicts.set(name, namedVerdict(name, verdict))
     run.checked.set(name, { atNs: run.clock.nowNs(), verdict })
     // The report draws the verdict and its proof from this event.
     run.events.emit('check', undefined, { name, verdict })
   }
-  return [...verdicts].map(([name, verdict]) => ({ name, verdict }))
+  return [...verdicts.values()]
 }
 
 /** Sends no request, since a fault may still be in force. Returns null for a check that cannot decide without its final reads. */

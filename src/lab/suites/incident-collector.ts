@@ -2,6 +2,7 @@
 
 import { appIds } from '../../protocol/application/app-spec.ts'
 import { fatalLineOf } from '../../protocol/fatal-line.ts'
+import { namedVerdict } from '../../report/caveats.ts'
 import type { HostLoss, Incident, NamedVerdict, Stall } from '../../report/result.ts'
 import type { LabEvent } from '../answer-types.ts'
 import { withNestedCommands } from '../language/command-ast-queries.ts'
@@ -18,7 +19,7 @@ export class IncidentCollector {
   readonly incidents: Incident[] = []
   /** The incidents that are not a crash of the user's application. */
   readonly ofServers = new Set<Incident>()
-  readonly #verdicts = new Map<string, NamedVerdict['verdict']>()
+  readonly #verdicts = new Map<string, NamedVerdict>()
   /** Number of datagrams that the host dropped, by receiver. */
   readonly #lost = new Map<string, number>()
   readonly #amnesiac: boolean
@@ -41,7 +42,7 @@ export class IncidentCollector {
   }
 
   get verdicts(): readonly NamedVerdict[] {
-    return [...this.#verdicts].map(([name, verdict]) => ({ name, verdict }))
+    return [...this.#verdicts.values()]
   }
 
   subscribe(lab: { readonly run: Run; on(name: 'event', listener: (event: LabEvent) => void): () => void }): () => void {
@@ -51,8 +52,7 @@ export class IncidentCollector {
       if (lab.run !== this.#run) this.#catchUp(lab.run)
       else this.#onEvent(lab.run, event)
       const { type, ms, name } = event
-      const verdictValue = type === 'check' ? verdictValueOf(event.verdict) : null
-      if (verdictValue !== null) this.#verdicts.set(String(name), verdictValue)
+      if (type === 'check' && hasVerdict(event.verdict)) this.#verdicts.set(String(name), namedVerdict(String(name), event.verdict))
       if (type === 'stall' && typeof ms === 'number') this.stalls.push(stallOf(event, this.#nowNs()))
     })
   }
@@ -119,9 +119,9 @@ export class IncidentCollector {
   }
 }
 
-function verdictValueOf(verdict: unknown): NamedVerdict['verdict'] | null {
+function hasVerdict(verdict: unknown): verdict is Omit<NamedVerdict, 'name'> {
   const verdictValue = typeof verdict === 'object' && verdict !== null && 'verdict' in verdict ? verdict.verdict : null
-  return verdictValue === 'valid' || verdictValue === 'invalid' || verdictValue === 'unknown' ? verdictValue : null
+  return verdictValue === 'valid' || verdictValue === 'invalid' || verdictValue === 'unknown'
 }
 
 /** Returns the likely cause of an unexpected outage: a deliberate bug or changed settings, which the health prediction does not model. */

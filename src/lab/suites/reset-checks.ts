@@ -37,6 +37,7 @@ export async function judgeBeforeReset(scope: CommandScope, { strict }: { readon
       break
     }
     if (canRead && verdict?.verdict !== 'valid') unjudged.push(`${name} ${where}: ${verdict?.why ?? 'no verdict in time'}`)
+    else if (verdict?.verdict === 'valid' && verdict.notRuledOut !== undefined) unjudged.push(`${name} ${where}: ${verdict.notRuledOut}`)
   }
   return unjudged
 }

@@ -2,6 +2,7 @@
 
 import { isAbsolute } from 'node:path'
 import { escapeControls } from '../../util/control-characters.ts'
+import { caveatsOfSuite } from '../caveats.ts'
 import { statusOfCheck, unexplainedIncidents } from '../exit-codes.ts'
 import type { RunResult, SuiteResult } from '../result.ts'
 import { runName } from '../run-name.ts'
@@ -12,7 +13,7 @@ import type { Table } from '../table.ts'
 import type { LabNote } from '../warning.ts'
 import { adviceLines } from './diagnosis-phrases.ts'
 import { describeEarlyEnd, failureLocation, failureSummary, incidentLine, incidentTitle } from './reporter-phrases.ts'
-import { locatedMessage, NO_VERDICT_WHEN_STRICT } from './scope-phrases.ts'
+import { caveatLine, locatedMessage, NO_VERDICT_WHEN_STRICT } from './scope-phrases.ts'
 import { describeSimulation } from './simulation-phrases.ts'
 import { withoutWorkflowCommands } from './workflow-command-escaping.ts'
 
@@ -85,11 +86,11 @@ function annotationsOfSuite(suite: SuiteResult): readonly Annotation[] {
   ]
 }
 
-/** The warnings follow the list of suites. At the size limit, that list is cut off, and the other tables are left out. */
+/** The caveats and warnings follow the list of suites. At the size limit, that list is cut off, and the other tables are left out. */
 export function githubStepSummary(run: RunResult): string {
   const [[head = '', rule = '', ...rows] = [], ...others] = tablesOf(run, 'document').map(markdownTable)
   const lines = [head, rule]
-  const warnings = [...warningList(warningsOfRun(run)), ...messageList('**Notes**', notesOfRun(run))]
+  const warnings = [...caveatList(run), ...warningList(warningsOfRun(run)), ...messageList('**Notes**', notesOfRun(run))]
   let length = warnings.join('\n').length
   for (const [at, row] of rows.entries()) {
     length += row.length
@@ -108,17 +109,31 @@ export function githubStepSummary(run: RunResult): string {
   return `${lines.join('\n')}\n`
 }
 
+/** The rounds of a lab may have the same caveat, which is listed once. */
+function caveatList({ suites, omitted }: RunResult): readonly string[] {
+  const listed = suites.flatMap((suite) =>
+    caveatsOfSuite(suite).map((caveat) => `${suite.title} [${runName(suite)}]: ${caveatLine(caveat)}`),
+  )
+  const earlier = (omitted?.caveats ?? []).map((caveat) => `an earlier round: ${caveatLine(caveat)}`)
+  return bulletList('**Not ruled out**', [...new Set([...listed, ...earlier])])
+}
+
 function warningList(warnings: readonly RunWarning[]): readonly string[] {
   const consequence = warnings.some(({ strict }) => strict) ? ` (${NO_VERDICT_WHEN_STRICT})` : ''
   return messageList(`**Warnings**${consequence}`, warnings)
 }
 
 function messageList(heading: string, messages: readonly (RunWarning | LabNote)[]): readonly string[] {
-  if (messages.length === 0) return []
-  const items = messages
-    .slice(0, MAX_SUMMARY_WARNINGS)
-    .map((one) => `- ${escapeCell(`${one.code}: ${locatedMessage(one)}`.slice(0, MAX_WARNING_CHARS))}`)
-  const others = messages.length - items.length
+  return bulletList(
+    heading,
+    messages.map((one) => `${one.code}: ${locatedMessage(one)}`),
+  )
+}
+
+function bulletList(heading: string, texts: readonly string[]): readonly string[] {
+  if (texts.length === 0) return []
+  const items = texts.slice(0, MAX_SUMMARY_WARNINGS).map((text) => `- ${escapeCell(text.slice(0, MAX_WARNING_CHARS))}`)
+  const others = texts.length - items.length
   return ['', heading, '', ...items, ...(others === 0 ? [] : [`- and ${others} more`])]
 }
 

@@ -5,6 +5,7 @@
  * JUnit has no warnings, so a strict warning is a `failure` too, and any other is a line of output.
  */
 
+import { caveatOf, caveatsOfSuite } from '../caveats.ts'
 import { statusOfCheck, unexplainedIncidents } from '../exit-codes.ts'
 import { characterReference, escapeMarkup } from '../markup-escaping.ts'
 import type { CaseResult, CaseStatus, RunResult, SuiteResult } from '../result.ts'
@@ -24,7 +25,7 @@ import {
   incidentLine,
   incidentTitle,
 } from './reporter-phrases.ts'
-import { describeExercised, locatedMessage, NO_VERDICT_WHEN_STRICT, noteLine, warningLine } from './scope-phrases.ts'
+import { caveatLine, describeExercised, locatedMessage, NO_VERDICT_WHEN_STRICT, noteLine, warningLine } from './scope-phrases.ts'
 import { describeSearchScope } from './search-phrases.ts'
 import { describeSimulation } from './simulation-phrases.ts'
 import { textTables } from './text-tables.ts'
@@ -41,6 +42,8 @@ interface TestCase {
   readonly message: string
   /** The text inside the `failure` or `error` element. It must include the reason, because GitLab shows nothing else. */
   readonly body: string
+  /** The text inside the test case's `system-out`: what a check's pass leaves open. */
+  readonly output?: string
 }
 
 export function toJunit(run: RunResult): string {
@@ -178,7 +181,9 @@ function allCases(suite: SuiteResult): readonly TestCase[] {
   }
   const checks = suite.checks.map((check) => {
     const witness = check.witness.map((event) => JSON.stringify(event))
-    return ofSuite(`check ${check.name}`, statusOfCheck(check), statusOfCheck(check), check.why, witness)
+    const item = ofSuite(`check ${check.name}`, statusOfCheck(check), statusOfCheck(check), check.why, witness)
+    const notRuledOut = caveatOf(check)
+    return notRuledOut === undefined ? item : { ...item, output: caveatLine({ name: check.name, notRuledOut }) }
   })
   const incidents = unexplainedIncidents(suite).map((item) => ofSuite(incidentTitle(item), 'failed', item.kind, incidentLine(item)))
   const warned = suite.strict ? (suite.warnings ?? []).map(warningCase) : []
@@ -205,8 +210,9 @@ function blockCase(block: CaseResult, suite: SuiteResult): TestCase {
 
 function caseLines(item: TestCase, classname: string): readonly string[] {
   const open = `    <testcase name="${escapeXml(item.name)}" classname="${escapeXml(classname)}" file="${escapeXml(item.file)}" line="${item.line}" time="${item.seconds.toFixed(3)}"`
-  const inner = outcomeLine(item)
-  return inner === null ? [`${open}/>`] : [`${open}>`, `      ${inner}`, '    </testcase>']
+  const output = item.output === undefined ? null : `<system-out>${escapeText(item.output)}</system-out>`
+  const inner = [outcomeLine(item), output].filter((line) => line !== null)
+  return inner.length === 0 ? [`${open}/>`] : [`${open}>`, ...inner.map((line) => `      ${line}`), '    </testcase>']
 }
 
 function outcomeLine(item: TestCase): string | null {
@@ -222,6 +228,7 @@ function transcript(suite: SuiteResult): string {
   return [
     ...label,
     ...blocks,
+    ...caveatsOfSuite(suite).map(caveatLine),
     ...(suite.departure ?? []),
     formatHealthTimeline(suite.ribbon),
     suite.dilation ? dilationLine(suite.dilation) : '',

@@ -6,6 +6,7 @@ import { formatCycle } from '../../checkers/explain/verdict-format.ts'
 import type { LabEvent } from '../../events/event-types.ts'
 import { shownAnswer } from '../../util/answer-phrases.ts'
 import { plural } from '../../util/plural.ts'
+import { caveatOf } from '../caveats.ts'
 import type { CaseResult, CheckResult, CommandResult, Dilation, HealthSpan, HostLoss, Incident, Stall, SuiteResult } from '../result.ts'
 import { significantStalls } from '../stalls.ts'
 
@@ -48,6 +49,12 @@ export function withoutLog(text: string): string {
 export function formatCheckVerdict({ verdict, passed, excused }: Pick<CheckResult, 'verdict' | 'passed' | 'excused'>): string {
   if (excused) return `${verdict}, as is expected with the injected faults`
   return passed && verdict === 'invalid' ? 'invalid, as this lab expects' : verdict
+}
+
+/** Like `formatCheckVerdict`, with what a pass leaves open. */
+export function formatVerdictWithCaveat(check: CheckResult): string {
+  const caveat = caveatOf(check)
+  return `${formatCheckVerdict(check)}${caveat === undefined ? '' : `, but ${caveat}`}`
 }
 
 export function describeStall({ ms, stopped }: Stall): string {

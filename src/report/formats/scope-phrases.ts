@@ -5,7 +5,7 @@ import { groupBy } from '../../util/group-by.ts'
 import { plural } from '../../util/plural.ts'
 import { type ChaosCoverage, type Exercised, joinCoverage } from '../exercised.ts'
 import type { CommandResult, RunResult, SuiteResult } from '../result.ts'
-import type { LabNote, LabWarning } from '../warning.ts'
+import type { Caveat, LabNote, LabWarning } from '../warning.ts'
 
 /** Chaos strikes with dozens of different commands. The JSON result lists them all. */
 const MAX_NAMED_FAULTS = 3
@@ -26,6 +26,10 @@ export function warningLine(warning: LabWarning): string {
 
 export function noteLine(note: LabNote): string {
   return `note: ${locatedMessage(note)} [${note.code}]`
+}
+
+export function caveatLine({ name, notRuledOut }: Caveat): string {
+  return `${name}: valid, but ${notRuledOut}`
 }
 
 /** Formats as `kill n2, sleep n1 (2 times); 12 operations succeeded during the faults, 30 after`. */

@@ -6,6 +6,7 @@ import { exit } from '../../util/exit-code-table.ts'
 import { groupBy } from '../../util/group-by.ts'
 import { commandHint } from '../../util/io/command-hint.ts'
 import { plural } from '../../util/plural.ts'
+import { caveatsOfSuite } from '../caveats.ts'
 import { countSuites, exitOfSuite, statusOfCheck, unexplainedIncidents } from '../exit-codes.ts'
 import { describeOutage } from '../outage.ts'
 import type { CaseResult, CaseStatus, CheckResult, RunEvent, RunResult, SuiteResult } from '../result.ts'
@@ -29,6 +30,7 @@ import {
   withoutLog,
 } from './reporter-phrases.ts'
 import {
+  caveatLine,
   chaosCoverageLines,
   describeExercised,
   earlierWordingNote,
@@ -90,12 +92,27 @@ function caseLine(result: CaseResult): string {
   return `  ${STATUS_GLYPHS[result.status]} ${result.heading}  ${result.status === 'skipped' ? skipped : formatReportDuration(result.ms)}`
 }
 
+/** Lists the final checks, each with what its pass leaves open. */
+function verdictLines(suite: SuiteResult): string[] {
+  const caveats = caveatsOfSuite(suite)
+  const withCaveat = (line: string, check: string): string[] => [
+    line,
+    ...caveats.filter(({ name }) => name === check).map(({ notRuledOut }) => `    but ${notRuledOut}`),
+  ]
+  // A lab without final checks may accept either verdict, so its status does not tell which it got.
+  const interim =
+    suite.checks.length === 0
+      ? suite.verdicts
+      : caveats.filter(({ name }) => !suite.checks.some((check) => check.name === name)).map(({ name }) => ({ name, verdict: 'valid' }))
+  return [
+    ...suite.checks.flatMap((check) => withCaveat(`  ${STATUS_GLYPHS[statusOfCheck(check)]} ${checkLine(check)}`, check.name)),
+    ...interim.flatMap(({ name, verdict }) => withCaveat(`  ${name}: ${verdict}, when checked during the run`, name)),
+  ]
+}
+
 function suiteEnd(suite: SuiteResult): readonly string[] {
   const reproduce = commandHint(suite.reproduce)
-  const lines = suite.checks.map((check) => `  ${STATUS_GLYPHS[statusOfCheck(check)]} ${checkLine(check)}`)
-  // A lab without final checks may accept either verdict, so its status does not tell which it got.
-  if (suite.checks.length === 0)
-    for (const { name, verdict } of suite.verdicts) lines.push(`  ${name}: ${verdict}, when checked during the run`)
+  const lines = verdictLines(suite)
   for (const clause of suite.outOfScope ?? []) lines.push(`  not checked: ${clause}`)
   if (suite.exercised !== undefined) lines.push(`  exercised: ${describeExercised(suite.exercised)}`)
   const wording = earlierWordingNote(suite)
@@ -212,6 +229,7 @@ export function formatVerdictTable(run: RunResult, isVerbose = false): readonly 
     '',
     ...lines,
     ...(omitted === 0 ? [] : [`and ${plural(omitted, 'earlier round')} that passed`]),
+    ...(run.omitted?.caveats ?? []).map((caveat) => `  ${caveatLine(caveat)}`),
     '',
     ...searchCoverageLines(run.suites),
     ...chaosCoverageLines(run),

@@ -30,7 +30,7 @@ import type { SavedResult } from './model.ts'
 import { parseHistoryEvent } from './operation-pairing.ts'
 
 const verdict = oneOf('valid', 'invalid', 'unknown')
-const namedVerdict = fields<NamedVerdict>({ name: text, verdict })
+const namedVerdict = fields<NamedVerdict>({ name: text, verdict, notRuledOut: optional(text) })
 const stall = fields<Stall>({ time: number, ms: number, where: text, stopped: optional(boolean), labMs: optional(number) })
 const command = fields<CommandResult>({
   line: number,

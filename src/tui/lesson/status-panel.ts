@@ -11,7 +11,14 @@ import { joinWithAnd } from '../../course/lessons/player/step-display.ts'
 import { lessonHasTodo } from '../../course/lessons/player/submission-export.ts'
 import type { LabBlock } from '../../lab/language/lab-file/lab-file-types.ts'
 import { statusOfCheck, unexplainedIncidents } from '../../report/exit-codes.ts'
-import { eventLines, failedCommand, formatCheckVerdict, formatReportDuration, stallLines } from '../../report/formats/reporter-phrases.ts'
+import {
+  eventLines,
+  failedCommand,
+  formatCheckVerdict,
+  formatReportDuration,
+  formatVerdictWithCaveat,
+  stallLines,
+} from '../../report/formats/reporter-phrases.ts'
 import { parseHistoryEvent } from '../../report/recording/operation-pairing.ts'
 import type { CaseResult } from '../../report/result.ts'
 import { shownAnswer } from '../../util/answer-phrases.ts'
@@ -179,7 +186,7 @@ function doneRows(state: PlayState, { suite, next }: LessonOutcome, columns: num
     const status = statusOfCheck(check)
     const sign = glyphFor(status === 'passed' ? 'holds' : status === 'failed' ? 'failed' : 'unknown', style)
     const tone: Tone = status === 'passed' ? 'good' : status === 'failed' ? 'bad' : 'warn'
-    const text = `${check.name}: ${formatCheckVerdict(check)}${check.passed && check.verdict === 'valid' ? '' : `, ${check.why}`}`
+    const text = `${check.name}: ${check.passed && check.verdict === 'valid' ? formatVerdictWithCaveat(check) : `${formatCheckVerdict(check)}, ${check.why}`}`
     rows.push(...hangingIndent(`${sign} `, inlineRows(printable(text), columns - 2, { ...style, colour: true }), tone))
   }
   for (const { text } of unexplainedIncidents(suite))

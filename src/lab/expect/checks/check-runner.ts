@@ -4,6 +4,7 @@ import { availableChecker, RESPONSE_DEADLINE_NS } from '../../../checkers/availa
 import { checkCatalog } from '../../../checkers/catalog.ts'
 import type { CheckContext, CheckSpec, Verdict } from '../../../checkers/checker.ts'
 import { coverageOf, joinEvidence } from '../../../checkers/evidence.ts'
+import { judgeEach } from '../../../checkers/judgement.ts'
 import { nothingJudged, withLeftOut } from '../../../checkers/scope.ts'
 import { storeOfOperation } from '../../../checkers/subhistory-check.ts'
 import { TRANSACTIONS } from '../../../checkers/transactions/recorded/check-specs.ts'
@@ -168,7 +169,8 @@ async function judgeWithHttp(run: Run, http: HttpWorkload, name: string): Promis
   if (direct === null || listed.verdict.verdict !== 'valid') return listed
   const [a, b] = [listed.verdict, direct.verdict]
   const counts = { operations: a.operations + b.operations, open: a.open + b.open, evidence: joinEvidence([a.evidence, b.evidence]) }
-  return { ...direct, verdict: { ...b, why: `${a.why}; ${b.why}`, ...counts } }
+  const { notRuledOut } = judgeEach([a, b], (each) => each)
+  return { ...direct, verdict: { ...b, why: `${a.why}; ${b.why}`, ...(notRuledOut !== undefined && { notRuledOut }), ...counts } }
 }
 
 async function judgeByOwnRules(run: Run, check: ModeCheck): Promise<TimedVerdict> {
