@@ -40,6 +40,15 @@ test('a strict lab passes, and its caveats are in the terminal, JUnit and the jo
   for (const text of [out, read('junit.xml'), read('summary.md')]) expect(text).toContain(`but ${notRuledOut}`)
 })
 
+test('the caveat of a cluster that a reset replaces is listed as not checked', async () => {
+  const dir = freshFolder()
+  writeFileSync(join(dir, 'lab.md'), LAB.replace('serializable: valid\n', '$&> reset\n> put a 1\n'))
+  const { code, out } = await runBuilt(['run', 'lab.md', '--simulated', '--strict', '--json', '-'], '', dir)
+  expect(code, out).toBe(0)
+  const [{ verdicts, outOfScope }] = JSON.parse(out).suites
+  expect(outOfScope).toEqual([expect.stringContaining(verdicts[0].notRuledOut)])
+})
+
 test('check FILE prints the caveat of a key that is not the first', async () => {
   const operations = [
     ['read', 'first', { a: 5, b: 5 }],
