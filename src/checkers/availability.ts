@@ -3,6 +3,7 @@ import { isEarlierWrite } from '../history/earlier-run-writes.ts'
 import type { FaultEvent, HistoryEvent } from '../history/event-types.ts'
 import type { HistoryOperation } from '../history/operation-pairing.ts'
 import { isDataError } from '../protocol/data-errors.ts'
+import { isAnswered } from './answers.ts'
 import type { Checker, Verdict } from './checker.ts'
 import {
   clientNameOf,
@@ -104,7 +105,8 @@ export const RESPONSE_DEADLINE_NS = 1e9
 function report(history: readonly HistoryEvent[], faults: readonly FaultEvent[]): Verdict {
   const { operations, counts } = clientOperations(history.filter((event) => !isEarlierWrite(event)))
   if (operations.length === 0) return { verdict: 'unknown', why: 'no operations were recorded', witness: [], ...counts }
-  return { verdict: 'valid', why: summary(operations), witness: [], rows: rows(operations, faults), ...counts }
+  const verdict = operations.some(isAnswered) ? 'valid' : 'unknown'
+  return { verdict, why: summary(operations), witness: [], rows: rows(operations, faults), ...counts }
 }
 
 /** Checks that every request got a response in time. A pending one counts as late only after its deadline has passed. */

@@ -1,5 +1,6 @@
 import type { HistoryEvent } from '../../history/event-types.ts'
 import { plural } from '../../util/plural.ts'
+import { isAnswered, NO_ANSWER } from '../answers.ts'
 import type { Checker, CheckLimits, Verdict } from '../checker.ts'
 import { explainDuplicateWrite } from '../explain/duplicate-writes.ts'
 import { explainNonLinearizable } from '../explain/linearizability-violation.ts'
@@ -30,18 +31,25 @@ export function judgeLinearizable(history: readonly HistoryEvent[], limits: Chec
 }
 
 /**
- * Writes alone fit any order, so the verdict is `unknown` until some answer depends on a stored value. A history whose writes all failed
- * has stored nothing that a read could confirm, and is valid, as in Knossos.
+ * Writes alone fit any order, so the verdict is `unknown` until some answer depends on a stored value. If the store itself refused
+ * every write, as it does a `cas` that expects another value, it holds nothing that a read could confirm, and the history is valid.
  */
 export function judgeSteps(table: StepTable, counts: Counts, limits: CheckLimits): Verdict {
+  const checkIfAnswered = (): Verdict => (hasAnswer(table) ? checkSteps(table, counts, limits) : { ...nothingJudged(NO_ANSWER), ...counts })
+  if (table.isEmpty) return checkSteps(table, counts, limits)
   let hasWrite = false
   for (let row = 0; row < table.length; row++) {
-    if (table.isObservation(row)) return checkSteps(table, counts, limits)
+    if (table.isObservation(row)) return checkIfAnswered()
     hasWrite ||= table.isMutation(row)
   }
   const hasFailedAll = !hasWrite && counts.operations > 0 && counts.open === 0
-  if (table.isEmpty || hasFailedAll) return checkSteps(table, counts, limits)
+  if (hasFailedAll) return checkIfAnswered()
   return { ...nothingJudged(`no read was answered, so ${hasWrite ? 'no write' : 'nothing'} could be checked`), ...counts }
+}
+
+function hasAnswer(table: StepTable): boolean {
+  for (let row = 0; row < table.length; row++) if (isAnswered(table.operation(row))) return true
+  return false
 }
 
 /** Checks each key separately, which suffices because linearizability is a local property. Keys that are cheap to check come first. */

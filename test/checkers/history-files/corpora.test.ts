@@ -45,7 +45,6 @@ describe.skipIf(published === null)('published histories (skipped: no corpora fo
     ['porcupine-etcd', 'cas-register-strict'],
     ['porcupine-etcd', 'cas-register'],
     ['porcupine-kv', 'kv-strings'],
-    ['knossos-cas-register', 'cas-register'],
     ['knossos-mutex', 'mutex'],
     ['jepsen-set', 'set'],
     ['jepsen-set-full', 'set-full'],
@@ -53,6 +52,14 @@ describe.skipIf(published === null)('published histories (skipped: no corpora fo
     ['jepsen-bank', 'bank'],
   ])('%s as %s', async (set, model) => {
     await judge(casesOf(join(published ?? '', set)), model)
+  })
+
+  test('knossos-cas-register as cas-register; the history with no answer is valid in Knossos and unknown here', async () => {
+    const cases = casesOf(join(published ?? '', 'knossos-cas-register'))
+    await judge(
+      cases.map((each) => (each.name === 'mongodb-v0-ack-rollback-11' ? { ...each, expected: 'unknown' } : each)),
+      'cas-register',
+    )
   })
 
   test('jepsen-counter as counter; the history with no read is valid in Jepsen and unknown here', async () => {

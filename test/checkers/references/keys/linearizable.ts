@@ -50,8 +50,9 @@ function hasExecution(operations: Operations, rules: Rules): boolean {
   return byKey([...judged]).every((ofKey) => possible(ofKey, rules.initial ?? null, effect))
 }
 
-/** Writes alone fit any order. */
+/** Writes alone fit any order, and a history without an answer shows nothing. A refused cas is an answer. */
 function lacksEvidence(operations: Operations, rules: Rules): boolean {
+  if (!operations.some(({ f, outcome }) => outcome === 'ok' || (outcome === 'fail' && f === 'cas'))) return true
   // An answer that is both the argument and the new value is taken for the new value.
   const { ignoresAnswers, ...answering } = rules
   if (ignoresAnswers === 'if all echo' && hasExecution(operations, answering)) return lacksEvidence(operations, answering)
