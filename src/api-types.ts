@@ -365,6 +365,8 @@ export interface LabHandle extends AsyncDisposable {
   /** Throws LabFailure unless the expectation holds: `expect('degraded within 2s')`. */
   expect(expectation: string): Promise<void>
   check(name: string): Promise<Verdict>
+  /** Checks as the end of a lab file does: `queue` first takes and finishes the remaining jobs, and `watches` asks each watch again. */
+  finalCheck(name: string): Promise<Verdict>
   /** What the lab has exercised so far. It also works after `close`. */
   exercised(): Promise<Exercised>
   /** Resolves to null on real processes. It also works after `close`. */

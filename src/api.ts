@@ -66,7 +66,11 @@ export const openLab: typeof Api.openLab = async (options = {}, ...more: Api.Ope
     },
     async check(name, ...extra) {
       checkArguments('check', name, extra)
-      return thread.call('check', lab.id, name)
+      return thread.call('check', lab.id, name, false)
+    },
+    async finalCheck(name, ...extra) {
+      checkArguments('finalCheck', name, extra)
+      return thread.call('check', lab.id, name, true)
     },
     exercised: () => thread.call('exercised', lab.id),
     simulation: () => thread.call('simulation', lab.id),

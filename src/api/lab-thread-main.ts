@@ -123,8 +123,8 @@ const methods: LabThreadMethods = {
     const { status, text } = await runOn(id, (lab) => lab.expect(expectation))
     return status === 'ok' ? null : failureReport(openedLabOf(id), text ?? status)
   },
-  async check(id, name) {
-    const verdict = await runOn(id, (lab) => lab.check(name))
+  async check(id, name, isFinal) {
+    const verdict = await runOn(id, (lab) => (isFinal ? lab.finalCheck(name) : lab.check(name)))
     const simulated = openedLabOf(id).simulation()
     return simulated === null ? verdict : { ...verdict, simulated }
   },

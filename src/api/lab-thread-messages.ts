@@ -28,7 +28,7 @@ export interface LabThreadMethods {
   do(lab: number, line: string): Promise<Answer>
   /** Resolves to null if the expectation holds. */
   expect(lab: number, expectation: string): Promise<FailureReport | null>
-  check(lab: number, name: string): Promise<Verdict>
+  check(lab: number, name: string, isFinal: boolean): Promise<Verdict>
   exercised(lab: number): Exercised
   simulation(lab: number): Simulation | null
   env(lab: number, client: string): Promise<Readonly<Record<string, string>>>

@@ -6,8 +6,15 @@ import type { EventColumns } from './event-columns.ts'
 import type { HistoryEvent } from './event-types.ts'
 import { finalReadClients } from './final-read-clients.ts'
 
-/** The operations that read a key, a queue's length or messages, an application's ids, or an object in a mode-specific store. */
-const FINAL_READ_OPERATIONS: readonly string[] = ['get', 'queue', 'take', READ, ...modeStores.map(({ readAllOperation: look }) => look)]
+/** The operations that read a key, an application's ids or an object in a mode-specific store, or that count or drain a queue. */
+const FINAL_READ_OPERATIONS: readonly string[] = [
+  'get',
+  'queue',
+  'take',
+  'done',
+  READ,
+  ...modeStores.map(({ readAllOperation: look }) => look),
+]
 
 export function isFinalRead({ client, f }: { readonly client?: string | undefined; readonly f: string }): boolean {
   return FINAL_READ_OPERATIONS.includes(f) && client !== undefined && finalReadClients.includes(client)

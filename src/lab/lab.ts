@@ -27,6 +27,7 @@ import { clientOfCommand } from './commands/transactions/open-transactions.ts'
 import { ExerciseTally } from './exercised/exercise-tally.ts'
 import { AlwaysMonitor, type AlwaysResult } from './expect/always-monitor.ts'
 import { runCheck } from './expect/checks/check-runner.ts'
+import { withFinalDrain } from './expect/checks/final-drain.ts'
 import { type VerdictCoverage, verdictCoverageOf } from './expect/checks/unchecked-operations.ts'
 import { newestKeys } from './expect/history-queries.ts'
 import type { LabServices } from './injected-services.ts'
@@ -339,6 +340,11 @@ export class Lab implements LabPort {
   /** Runs the named check. Rejects with UsageError if it does not exist. */
   check(name: string): Promise<Verdict> {
     return runCheck(this.#run, this.#run.mode.data?.transactions === undefined ? name : checkNameOf(name))
+  }
+
+  /** Like `check`, but it may consume the jobs of a queue and the events of a watch. */
+  finalCheck(name: string): Promise<Verdict> {
+    return withFinalDrain(this.#run, () => this.check(name))
   }
 
   nodeDetails(id: string): Promise<NodeDetails> {

@@ -13,7 +13,14 @@ import { describeClient } from '../explain/violation-phrases.ts'
 import { EXPLAINED, invalid, type Judgement, judgeAll, judgeEach, undecided, valid } from '../judgement.ts'
 import { countsOf, dataOperations, witnessOf } from '../operation-helpers.ts'
 import { withLeftOut } from '../scope.ts'
-import { type Delivery, type RecordedWatch, type RecordedWrite, recordedWatches, recordedWrites } from './recorded-watches.ts'
+import {
+  type Delivery,
+  nextRevisionOf,
+  type RecordedWatch,
+  type RecordedWrite,
+  recordedWatches,
+  recordedWrites,
+} from './recorded-watches.ts'
 
 /** An event that is known to have happened, with the write or the watch that shows it. */
 type KnownEvent = Pick<Delivery, 'event' | 'operation'>
@@ -23,6 +30,7 @@ export const watchesChecker: Checker = {
   of: 'watches',
   needs: ['watch'],
   operations: [WATCH],
+  drains: 'watches',
   help: 'each watch delivers the changes of its keys in order, once each and without a gap, also after it resumes',
   check(history) {
     const { operations } = dataOperations(history)
@@ -174,10 +182,6 @@ function judgeEnd(watch: RecordedWatch): Judgement {
   if (compaction === null || compaction.revision > needed) return EXPLAINED
   const what = `was ended by a compaction at revision ${compaction.revision}, although the revisions that it needed, from ${needed} on, were not compacted`
   return broken('not resumable', watch, what, [deliveries.at(-1)?.operation ?? opening, compaction.operation])
-}
-
-function nextRevisionOf({ deliveries, start }: RecordedWatch): number {
-  return (deliveries.at(-1)?.event.revision ?? start - 1) + 1
 }
 
 function countBefore(sorted: readonly KnownEvent[], revision: number): number {

@@ -52,6 +52,11 @@ export function recordedWatches(operations: readonly HistoryOperation[]): Record
   return watches
 }
 
+/** Returns the first revision that a watch has not passed. */
+export function nextRevisionOf({ deliveries, start }: RecordedWatch): number {
+  return (deliveries.at(-1)?.event.revision ?? start - 1) + 1
+}
+
 function addMessage(watch: RecordedWatch, message: WatchMessage, operation: HistoryOperation): void {
   watch.responses.push(operation)
   if ('compacted' in message) watch.compaction = { revision: message.compacted, operation }

@@ -106,6 +106,8 @@ export class Run implements RunPort {
   judged = false
   /** Cleared in a challenge, where a check must judge only the student's own requests. */
   makesFinalReads = true
+  /** When a check may consume the jobs of a queue and the events of a watch. See `final-drain.ts`. */
+  finalDrain: 'never' | 'if-unknown' | 'always' = 'never'
   /** Set by a caller that writes to the run folder after the run has closed, and then calls `releaseRunFolder`. */
   holdsFolder = false
   chaos: ActiveChaos | null = null

@@ -27,6 +27,8 @@ export interface BlockRunnerOptions {
   onOver(block: BlockState): void
   /** Awaited before each command in interactive play. Returns the step to run, since a student may type an equivalent command. */
   before?(block: BlockState, step: LabStep): Promise<LabStep>
+  /** The result of `closingLinesOf`. A check in these lines may drain, if it cannot decide otherwise. */
+  readonly closingLines?: ReadonlySet<number>
   onJudged?(block: BlockState, result: CommandResult, answer: Answer): void
   /** Called when a command starts, and again with its answer. */
   readonly onCommand?: ((progress: CommandProgress) => void) | undefined
@@ -115,6 +117,9 @@ export class BlockRunner {
     const { clock } = run
     const startedMs = clock.nowMs()
     const commandId = ++this.#commandCount
+    // A command in the background may still want a job.
+    const isClosing = this.#options.closingLines?.has(step.line) === true && this.#background.size === 0
+    run.finalDrain = isClosing ? 'if-unknown' : 'never'
     let lateMs = 0
     const unlisten = lab.on('event', (event) => {
       if (event.type === 'late' && event.commandId === commandId && typeof event.lateMs === 'number') lateMs = event.lateMs

@@ -68,7 +68,7 @@ export async function runFinalChecks(
     for (const name of withStallCheck(run, names)) {
       onCheck(name, names.includes(name) ? 1 + names.indexOf(name) : names.length, 1 + names.length)
       await runWithTimeout(name, async () => {
-        const verdict = await lab.check(name)
+        const verdict = await lab.finalCheck(name)
         const wanted = expectsViolation(lab.run, labRun, name) ? 'invalid' : 'valid'
         // With a deliberate bug, the invariants check passes whatever its verdict: whether it catches the bug depends on
         // timing.

@@ -7,6 +7,7 @@ import type { CommandScope } from '../commands/command-context.ts'
 import { executeRecover } from '../commands/faults/recover-command.ts'
 import { endOpenTransactions } from '../commands/transactions/open-transactions.ts'
 import { checksInUse, judgeUnrecorded, judgeWithoutReads } from '../expect/checks/check-runner.ts'
+import { withFinalDrain } from '../expect/checks/final-drain.ts'
 import { withStallCheck } from '../expect/checks/stalled-work.ts'
 import type { Run } from '../run/run.ts'
 import { CHECK_TIMEOUT_MS, withTimeout } from './final-checks.ts'
@@ -28,7 +29,7 @@ export async function judgeBeforeReset(scope: CommandScope, { strict }: { readon
   const where = `before the reset${line === undefined ? '' : ` in line ${line}`}`
   const unjudged = canRead ? [] : [`the writes ${where}: a fault was still active, so they were not read again`]
   for (const name of withStallCheck(run, names)) {
-    const work = canRead ? judgeUnrecorded(run, name) : judgeAsRecorded(run, name)
+    const work = canRead ? withFinalDrain(run, () => judgeUnrecorded(run, name)) : judgeAsRecorded(run, name)
     const verdict = await withTimeout(run.clock, CHECK_TIMEOUT_MS * session.patience, signal, work)
     if (signal.aborted) break
     if (verdict?.verdict === 'invalid') {

@@ -18,6 +18,7 @@ import { STALL_REPORT_DELAY_MS, watchStalls } from '../run/host/stall-detector.t
 import type { RunOptions } from '../run/run-options.ts'
 import { BlockRunner, type BlockRunnerOptions, emitBlockStatus, failBlockWithError } from './block-runner.ts'
 import { type AnswerRule, BlockState } from './block-state.ts'
+import { closingLinesOf } from './closing-steps.ts'
 import { configurationChangesOf } from './configuration-changes.ts'
 import { acceptValid, untilNextReset } from './early-end.ts'
 import { runFinalChecks } from './final-checks.ts'
@@ -289,6 +290,7 @@ class SuiteRunner {
       signal: this.#stopping.signal,
       nowNs: () => this.#clock.nowNs(),
       cut: () => (this.#cut === 'none' ? null : INTERRUPTION_LABELS[this.#cut]),
+      closingLines: closingLinesOf(this.#options.labRun),
       onCommand: this.#options.onCommand,
       onOver: (block) => this.#report(block),
     })

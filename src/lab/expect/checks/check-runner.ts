@@ -14,7 +14,7 @@ import type { EventColumns } from '../../../history/event-columns.ts'
 import { countFinalReads, hasAcknowledgedOperation } from '../../../history/final-reads.ts'
 import { NO_DUPLICATES, NOTHING_LOST, READ_RECOVERS, WORK_COMPLETES, WRITE } from '../../../models/id-workload.ts'
 import { modeStores } from '../../../models/mode-stores.ts'
-import { storeOf } from '../../../models/operations.ts'
+import { operationsOf, storeOf } from '../../../models/operations.ts'
 import type { InvariantRow } from '../../../protocol/display-types.ts'
 import { isNode } from '../../../protocol/endpoint-ids.ts'
 import type { HttpWorkload, ModeCheck } from '../../../protocol/mode.ts'
@@ -26,6 +26,7 @@ import type { Run } from '../../run/run.ts'
 import { UsageError } from '../../usage-error.ts'
 import { oldestOpenNs } from '../history-queries.ts'
 import { CHECK_LIMITS, checkInThread } from './checker-thread.ts'
+import { judgeWithFinalDrain } from './final-drain.ts'
 import { judgeAfterFinalReads } from './final-reads.ts'
 import { findModeCheck, runModeCheck } from './mode-checks.ts'
 import { storesUsedByTransactions } from './transaction-writes.ts'
@@ -187,7 +188,7 @@ async function judgeRecorded(run: Run, name: string): Promise<TimedVerdict> {
   if (run.mode.checks.includes(WORKLOAD_CHECK) && (name === WORKLOAD_CHECK || checkCatalog.get(name)?.of !== undefined))
     return (await import('../../maelstrom/live-check.ts')).checkWorkload(run, name)
   const checker = findChecker(run, name)
-  return judgeAfterFinalReads(run, checker, () => judgeHistory(run, checker))
+  return judgeWithFinalDrain(run, checker, () => judgeAfterFinalReads(run, checker, () => judgeHistory(run, checker)))
 }
 
 async function judgeInvariants(run: Run): Promise<TimedVerdict> {
@@ -229,7 +230,9 @@ async function judgeHistory(run: Run, checker: CheckSpec): Promise<TimedVerdict>
     ? await checkInThread({ path: run.history.path, checker: name, limits: CHECK_LIMITS, ...scene })
     : emptyHistoryVerdict(name)
   if (checker.wantsReads === undefined || checker.of === TRANSACTIONS) return { atNs, verdict: judged }
-  return { atNs, verdict: withOperationBreakdown(judged, history, modeStore ?? (checker.of === 'queues' ? QUEUES : KEYS)) }
+  const store = modeStore ?? (checker.of === 'queues' ? QUEUES : KEYS)
+  const reads = checker.drains === 'jobs' ? operationsOf('queues') : [store.readAllOperation]
+  return { atNs, verdict: withOperationBreakdown(judged, history, store.name, reads) }
 }
 
 type FinalReadSpec = Pick<ModeStore, 'name' | 'readAllOperation'>
@@ -237,9 +240,9 @@ const KEYS: FinalReadSpec = { name: 'keys', readAllOperation: 'get' }
 const QUEUES: FinalReadSpec = { name: 'queues', readAllOperation: 'queue' }
 
 /** Adds to a `valid` verdict how many of its operations were the lab's own: final reads, and writes from an earlier run. */
-function withOperationBreakdown(verdict: Verdict, history: EventColumns, { name, readAllOperation: look }: FinalReadSpec): Verdict {
-  const reads = countFinalReads(history, 'ok', look)
-  const earlier = countEarlierWrites(history, (write) => storeOfOperation(write) === name)
+function withOperationBreakdown(verdict: Verdict, history: EventColumns, store: string, readOperations: readonly string[]): Verdict {
+  const reads = readOperations.reduce((sum, f) => sum + countFinalReads(history, 'ok', f), 0)
+  const earlier = countEarlierWrites(history, (write) => storeOfOperation(write) === store)
   if (verdict.verdict !== 'valid' || reads + earlier === 0) return verdict
   const userOperations = Math.max(0, verdict.operations - reads - earlier)
   const counts = [`${userOperations} client operation${userOperations === 1 ? '' : 's'}`]
