@@ -35,16 +35,20 @@ export function judgeLinearizable(history: readonly HistoryEvent[], limits: Chec
  * every write, as it does a `cas` that expects another value, it holds nothing that a read could confirm, and the history is valid.
  */
 export function judgeSteps(table: StepTable, counts: Counts, limits: CheckLimits): Verdict {
-  const checkIfAnswered = (): Verdict => (hasAnswer(table) ? checkSteps(table, counts, limits) : { ...nothingJudged(NO_ANSWER), ...counts })
-  if (table.isEmpty) return checkSteps(table, counts, limits)
   let hasWrite = false
   for (let row = 0; row < table.length; row++) {
-    if (table.isObservation(row)) return checkIfAnswered()
+    if (table.isObservation(row)) return checkAnsweredSteps(table, counts, limits)
     hasWrite ||= table.isMutation(row)
   }
   const hasFailedAll = !hasWrite && counts.operations > 0 && counts.open === 0
-  if (hasFailedAll) return checkIfAnswered()
+  if (table.isEmpty || hasFailedAll) return checkAnsweredSteps(table, counts, limits)
   return { ...nothingJudged(`no read was answered, so ${hasWrite ? 'no write' : 'nothing'} could be checked`), ...counts }
+}
+
+/** A violation stands without an answer: `cas-register-strict` takes every failed `cas` for a refusal, whatever its error. */
+function checkAnsweredSteps(table: StepTable, counts: Counts, limits: CheckLimits): Verdict {
+  const checked = checkSteps(table, counts, limits)
+  return checked.verdict !== 'valid' || hasAnswer(table) ? checked : { ...nothingJudged(NO_ANSWER), ...counts }
 }
 
 function hasAnswer(table: StepTable): boolean {

@@ -26,6 +26,6 @@ export const mutex: Reference = {
     }
   },
   hasExecution: (operations) => possible(attempted(operations, ...KINDS), false, effect),
-  // Both operations are a cas, so an acknowledged one counts as a read.
-  lacksEvidence: (operations) => succeeded(operations, ...KINDS).length === 0 && attempted(operations, ...KINDS).length > 0,
+  // Both operations are a cas, so an acknowledged one counts as a read. A failed one does not say that the lock has answered.
+  lacksEvidence: (operations) => succeeded(operations, ...KINDS).length === 0,
 }
