@@ -117,7 +117,7 @@ export interface Checker {
    */
   readonly wantsReads?: 'every-key' | 'every-key-twice' | 'unread-keys' | 'every-queue' | 'every-message' | 'every-thing'
   /** What the lab collects before this check only at its end, because that takes it from the user's clients. */
-  readonly drains?: 'jobs' | 'watches'
+  readonly drains?: 'queues' | 'watches'
   /** Which parts of a history file's events hold values that the checker compares. Defaults to `fixed` (none). */
   readonly values?: ValueLayout
   /** Set if `check` needs its `context` argument. */

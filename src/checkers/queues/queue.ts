@@ -20,7 +20,7 @@ export const queueChecker: Checker = {
   of: 'queues',
   needs: ['take'],
   wantsReads: 'every-queue',
-  drains: 'jobs',
+  drains: 'queues',
   help: 'a job is redelivered until a worker finishes it, to one worker at a time; each enqueued item is dequeued once',
   check(history, ...rest) {
     const jobPositions = [...history.keys()].filter((at) => storeOfOperation(history[at]?.f ?? '') === 'queues')

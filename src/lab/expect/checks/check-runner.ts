@@ -231,7 +231,7 @@ async function judgeHistory(run: Run, checker: CheckSpec): Promise<TimedVerdict>
     : emptyHistoryVerdict(name)
   if (checker.wantsReads === undefined || checker.of === TRANSACTIONS) return { atNs, verdict: judged }
   const store = modeStore ?? (checker.of === 'queues' ? QUEUES : KEYS)
-  const reads = checker.drains === 'jobs' ? operationsOf('queues') : [store.readAllOperation]
+  const reads = checker.drains === 'queues' ? operationsOf('queues') : [store.readAllOperation]
   return { atNs, verdict: withOperationBreakdown(judged, history, store.name, reads) }
 }
 

@@ -29,7 +29,7 @@ export async function judgeWithFinalDrain(
   const isDecided = first.verdict.verdict === 'invalid' && run.checked.get(name)?.verdict.verdict === 'invalid'
   const isBusy = run.load.running || run.chaos !== null
   if (drains === undefined || !isWanted || isDecided || isBusy || !run.makesFinalReads) return first
-  const gaps = await (drains === 'jobs' ? drainUnlistedQueues(run) : drainLaggingWatches(run))
+  const gaps = await (drains === 'queues' ? drainUnlistedQueues(run) : drainLaggingWatches(run))
   if (gaps === null) return first
   const last = await judge()
   // A fault excuses a failed drain, which then only explains a verdict that is `unknown` anyway.
