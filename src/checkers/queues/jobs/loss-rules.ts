@@ -74,7 +74,9 @@ export function judgeLastListing(queue: QueueHistory): Judgement {
 export function judgeLengths(queue: QueueHistory): Judgement {
   const stays = staysOf(queue).filter(({ from, to }) => from < to)
   const [froms, tos] = [countBefore(stays.map(({ from }) => from)), countBefore(stays.map(({ to }) => to))]
-  return judgeEach(queue.lengths, (look) => {
+  // The smallest length has the shortest proof, and after a drain it names the lost jobs.
+  const lengths = queue.lengths.toSorted((a, b) => Number(factOf(a, LENGTH_FACT)) - Number(factOf(b, LENGTH_FACT)))
+  return judgeEach(lengths, (look) => {
     const length = factOf(look, LENGTH_FACT) as number
     // This count is too low by the jobs that came and went during the request, which the model's search allows for.
     if (length >= froms(look.begin) - tos(look.end)) return EXPLAINED
