@@ -1,159 +1,164 @@
-/** The sequential model of one lock with leases and fencing tokens. */
-import { isEarlierWrite } from '../../history/earlier-run-writes.ts'
-import type { HistoryOperation } from '../../history/operation-pairing.ts'
+/** What a correct lock with leases and fencing tokens may do, one operation at a time. The rules are those of `docs/reference/checks.md`. */
 import { processLabel } from '../../history/process-label.ts'
-import { Grouper, type Interchangeable, Spent } from '../execution/indeterminate.ts'
-import type { Moment, Move, MoveChooser } from '../execution/search.ts'
-import { clientNameOf } from '../explain/value-format.ts'
-import { CLOCK_TICK_MS, type LockStep, leaseMsOf, namedHolderOf, requestMsOf } from './lock-steps.ts'
+import type { Interval, SequentialModel } from '../execution/replay.ts'
+import { CLOCK_TICK_MS, type Clock, type LockStep, namedHolderOf, type UnknownRequest } from './lock-steps.ts'
 
 /** Stands for the holder of a lease from before the history. */
 const ANYONE = ''
-const [NEVER, ALWAYS] = [Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY]
+const [NEVER, LONG_AGO] = [Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY]
 
 export interface LockState {
   /** The newest token. */
   readonly token: number
   /** Null after an unlock, but not when the lease only ends. */
   readonly holder: string | null
-  /** When the latest `lock` or `renew` was requested. */
+  /** The earliest start of the lease. */
   readonly fromMs: number
   /** The earliest and the latest end of the lease. */
   readonly untilMs: number
   readonly latestUntilMs: number
   /** The time that has certainly passed, because a lease had to end. */
   readonly nowMs: number
-  readonly spent: Spent
 }
 
-const NEW_LOCK: LockState = { token: 0, holder: null, fromMs: 0, untilMs: ALWAYS, latestUntilMs: NEVER, nowMs: 0, spent: Spent.NONE }
+export const NEW_LOCK: LockState = { token: 0, holder: null, fromMs: 0, untilMs: LONG_AGO, latestUntilMs: NEVER, nowMs: 0 }
 
-type LockMove = Move<LockState, LockStep, null>
-
-export class LockModel implements MoveChooser<LockState, LockStep, null> {
-  readonly initial = NEW_LOCK
-  readonly #indeterminate: readonly Interchangeable[]
-  readonly #hasEarlierLease: boolean
-
-  /** With `hasEarlierLease`, the lock may have any token and holder before its first grant. */
-  constructor(indeterminate: readonly HistoryOperation[], hasEarlierLease: boolean) {
-    const own = indeterminate.filter(({ invoke }) => !isEarlierWrite(invoke))
-    this.#indeterminate = new Grouper().by(own, ({ f, invoke }) => JSON.stringify([f, clientNameOf(invoke), invoke.value]))
-    this.#hasEarlierLease = hasEarlierLease
-  }
-
-  keyOf({ token, holder, fromMs, untilMs, latestUntilMs, nowMs }: LockState): string {
-    return `${token} ${holder} ${fromMs} ${untilMs} ${latestUntilMs} ${nowMs}`
-  }
-
-  *moves(state: LockState, { pending, now }: Moment<LockStep>): Iterable<LockMove> {
-    const observation = pending.find((step) => apply(state, step) === state)
-    if (observation !== undefined) return yield { step: observation, state }
-    // Tokens only grow, so the steps with the lowest one come next.
-    const lowest = pending.reduce((least, { token }) => Math.min(least, token), NEVER)
-    if (lowest < state.token) return
-    for (const step of pending.filter(({ token }) => token === lowest)) {
-      const next = apply(state, step)
-      if (next !== null && !isTooLate(next, pending)) yield { step, state: next }
-      else for (const prepared of this.#prepare(state, step, now)) yield { step: null, assumed: null, state: prepared }
-    }
-  }
-
-  /** Yields the states in which one more operation of unknown outcome has brought `step` closer. */
-  *#prepare(state: LockState, step: LockStep, now: number): Iterable<LockState> {
-    const needsGrant = step.kind !== 'lock' && step.token > state.token
-    if (needsGrant && this.#hasEarlierLease && state.token === 0) yield { ...state, token: step.token, holder: ANYONE }
-    const named = step.kind === 'holder' ? namedHolderOf(step) : undefined
-    const needsEnd = step.token > state.token || named === null
-    const owner = step.kind === 'renew' || step.kind === 'unlock' ? step.client : named
-    // A refusal may name the holder. That is not judged, but its grant is the one to try first.
-    const isNamed = ({ members: [first] }: Interchangeable): number => Number(first?.invoke.client === namedHolderOf(step))
-    for (const group of this.#indeterminate.toSorted((a, b) => isNamed(b) - isNamed(a))) {
-      const operation = state.spent.nextOf(group, now)
-      if (operation === undefined) continue
-      const client = clientNameOf(operation.invoke)
-      if (operation.f === 'lock' && needsGrant && isCalled(client, owner ?? client) && mayLock(state, client, step.atMs))
-        yield { ...withLeaseOf(state, operation, step), token: step.token, spent: state.spent.with(group) }
-      if (state.holder !== client || (!needsEnd && operation.f !== 'renew')) continue
-      const changed = operation.f === 'unlock' ? unlocked(state, step, state.fromMs) : withLeaseOf(state, operation, step)
-      // A grant of unknown outcome can also end earlier if the lease before it did.
-      const isShorter = needsEnd && changed.untilMs < state.untilMs
-      const isLonger = !needsEnd && step.atMs >= state.latestUntilMs
-      const token = operation.f === 'lock' ? state.token + 1 : state.token
-      if ((isShorter || isLonger) && (operation.f !== 'lock' || token < step.token))
-        yield { ...changed, token, spent: state.spent.with(group) }
-    }
-  }
+/** A request of unknown outcome succeeds with this token, and its times count on this clock. */
+export interface AssumedSuccess {
+  readonly kind: 'assumed'
+  readonly operation: UnknownRequest
+  readonly token: number
+  readonly clock: Clock
 }
 
-/** Returns the state after a `lock` or `renew` of unknown outcome, which took effect before `step`. */
-function withLeaseOf(state: LockState, operation: HistoryOperation, { isExact, atMs }: LockStep): LockState {
-  const holder = clientNameOf(operation.invoke)
-  const waitedMs = holder === state.holder ? ALWAYS : state.untilMs
-  // The time of the request is not known on the service's clock.
-  const fromMs = Math.max(state.fromMs, isExact ? waitedMs : requestMsOf(operation))
-  const leaseMs = leaseMsOf(operation) || 0
-  const latestFromMs = operation.f === 'renew' ? Math.min(state.latestUntilMs, atMs) : NEVER
+/** Somebody got this token before the history began. */
+export interface EarlierLease {
+  readonly kind: 'earlier-lease'
+  readonly operation: Interval
+  readonly token: number
+}
+
+export type LockEffect = LockStep | AssumedSuccess | EarlierLease
+
+/** `clocks` are those of the lock's answers. */
+export function lockModel(clocks: ReadonlySet<Clock>): SequentialModel<LockState, LockEffect> {
   return {
-    ...state,
-    holder,
-    fromMs,
-    untilMs: fromMs + leaseMs - (isExact ? 0 : CLOCK_TICK_MS),
-    latestUntilMs: isExact && state.latestUntilMs <= atMs ? latestFromMs + leaseMs : NEVER,
-    nowMs: Math.max(state.nowMs, waitedMs),
+    initial: () => NEW_LOCK,
+    step(state, effect) {
+      if (effect.kind === 'assumed' && !clocks.has(effect.clock)) return []
+      const next = stateAfter(state, effect)
+      return next === null ? [] : [next]
+    },
   }
 }
 
-/** Whether a pending step was answered before `nowMs`, so that no execution can go on from this state. */
-function isTooLate({ nowMs }: LockState, pending: readonly LockStep[]): boolean {
-  return pending.some(({ kind, atMs }) => kind !== 'write' && atMs < nowMs)
+/** Returns null if a correct lock cannot do this, and `state` itself if the effect only observes it. */
+export function stateAfter(state: LockState, effect: LockEffect): LockState | null {
+  if (effect.kind === 'assumed') return afterAssumed(state, effect)
+  // An earlier lease comes before every grant of the history.
+  if (effect.kind === 'earlier-lease')
+    return state.token === 0 && effect.token > 0 ? { ...state, token: effect.token, holder: ANYONE } : null
+  return isInThePast(state, effect) ? null : afterAnswer(state, effect)
 }
 
-function isCalled(client: string | null, name: string): boolean {
-  return client === name || client === processLabel(name)
+/** Time does not run backwards. A write's answer comes from the store, whose time says nothing about the lock's. */
+export function isInThePast({ nowMs }: LockState, { kind, atMs }: LockStep): boolean {
+  return kind !== 'write' && atMs < nowMs
 }
 
-function mayLock({ holder, untilMs }: LockState, client: string, atMs: number): boolean {
+function afterAnswer(state: LockState, step: LockStep): LockState | null {
+  const { token, client, atMs } = step
+  const hasNewestToken = token === state.token
+  // Only the holder can renew or unlock, and not after the end of its lease.
+  const isHolder = hasNewestToken && (state.holder === client || state.holder === ANYONE) && atMs < state.latestUntilMs
+  switch (step.kind) {
+    // A grant has a new token.
+    case 'lock':
+      return token > state.token && isFreeFor(state, client, atMs) ? leased(state, step) : null
+    case 'renew':
+      return isHolder ? leased(state, step) : null
+    case 'unlock':
+      return isHolder ? unlocked(state, step.clock, atMs) : null
+    // `holder` and a refusal report the newest token. A refusal needs no reason.
+    case 'holder':
+      return hasNewestToken ? afterHolder(state, step) : null
+    case 'refusal':
+      return hasNewestToken ? state : null
+    // No write succeeds with an old token.
+    case 'write':
+      return token >= state.token ? state : null
+  }
+}
+
+/** The holder may lock again. Another client gets the lock only after the unlock, or after the end of the lease. */
+export function isFreeFor({ holder, untilMs }: LockState, client: string, atMs: number): boolean {
   return holder === client || untilMs <= atMs
 }
 
-/** Returns null if the step's answer is impossible, and `state` itself if the step only observes it. */
-function apply(state: LockState, step: LockStep): LockState | null {
-  const { kind, token, client, atMs } = step
-  if (kind === 'write') return token >= state.token ? state : null
-  if (atMs < state.nowMs) return null
-  if (kind === 'lock') return token > state.token && mayLock(state, client, atMs) ? granted(state, step) : null
-  if (token !== state.token) return null
-  if (kind === 'refusal') return state
-  if (kind === 'holder') return observeHolder(state, step)
-  if ((state.holder !== client && state.holder !== ANYONE) || atMs >= state.latestUntilMs) return null
-  return kind === 'renew' ? granted(state, step) : unlocked(state, step, atMs)
+/** An answer names a client without `client` by its bare process. */
+export function isCalled(client: string | null, name: string): boolean {
+  return client === name || client === processLabel(name)
 }
 
-/** On the service's own clock, the next grant cannot precede `atMs`. */
-function unlocked(state: LockState, { isExact }: LockStep, atMs: number): LockState {
-  return { ...state, holder: null, untilMs: isExact ? atMs : ALWAYS }
-}
-
-function granted(state: LockState, { token, client, isExact, fromMs, untilMs }: LockStep): LockState {
-  const hasWaited = !isExact && state.holder !== client
+function leased(state: LockState, { token, client, clock, fromMs, untilMs }: LockStep): LockState {
+  const hasDuration = !Number.isNaN(untilMs)
+  const hasWaited = clock === 'history' && state.holder !== client
   return {
     token,
     holder: client,
     fromMs,
-    untilMs: Number.isNaN(untilMs) ? ALWAYS : untilMs,
-    latestUntilMs: isExact && !Number.isNaN(untilMs) ? untilMs : NEVER,
+    untilMs: hasDuration ? untilMs : LONG_AGO,
+    // Only a service that reports its times must refuse an expired lease.
+    latestUntilMs: hasDuration && clock === 'service' ? untilMs : NEVER,
     nowMs: hasWaited ? Math.max(state.nowMs, state.untilMs) : state.nowMs,
-    spent: state.spent,
   }
 }
 
-function observeHolder(state: LockState, step: LockStep): LockState | null {
+/** On the service's clock, the next grant cannot precede the unlock. */
+function unlocked(state: LockState, clock: Clock, atMs: number): LockState {
+  return { ...state, holder: null, untilMs: clock === 'service' ? atMs : LONG_AGO }
+}
+
+/** `holder` names the holder, or `none` if the lease may be over. */
+function afterHolder(state: LockState, step: LockStep): LockState | null {
   const named = namedHolderOf(step)
   if (named === undefined) return state
   if (named !== null) return isCalled(state.holder, named) || state.holder === ANYONE ? state : null
   if (state.holder === null || state.untilMs <= state.nowMs) return state
   if (step.atMs < state.untilMs) return null
   // A leader answers `holder` by its own clock, which the clock of the next log entry may be behind.
-  return step.isExact ? state : { ...state, nowMs: state.untilMs }
+  return step.clock === 'service' ? state : { ...state, nowMs: state.untilMs }
+}
+
+function afterAssumed(state: LockState, effect: AssumedSuccess): LockState | null {
+  const { operation, token, clock } = effect
+  const isHolder = token === state.token && state.holder === operation.client
+  switch (operation.kind) {
+    // A grant has a new token. It has no answer that would limit its time, so it can wait until the lock is free.
+    case 'lock':
+      return token > state.token ? assumedLease(state, effect) : null
+    // Only the holder can renew or unlock. It may have done so at the very start of its lease.
+    case 'renew':
+      return isHolder ? assumedLease(state, effect) : null
+    case 'unlock':
+      return isHolder ? unlocked(state, clock, state.fromMs) : null
+  }
+}
+
+/** The duration counts from the start of the previous lease at the earliest. */
+function assumedLease(state: LockState, { operation, token, clock }: AssumedSuccess): LockState {
+  const { kind, client, requestMs, leaseMs } = operation
+  const waitedUntilMs = state.holder === client ? LONG_AGO : state.untilMs
+  // The time of the request is not known on the service's clock.
+  const fromMs = Math.max(state.fromMs, clock === 'service' ? waitedUntilMs : requestMs)
+  // A `renew` takes effect before the end of the lease that it extends.
+  const isBounded = kind === 'renew' && clock === 'service' && !Number.isNaN(leaseMs)
+  return {
+    token,
+    holder: client,
+    fromMs,
+    untilMs: fromMs + (leaseMs || 0) - (clock === 'service' ? 0 : CLOCK_TICK_MS),
+    latestUntilMs: isBounded ? state.latestUntilMs + leaseMs : NEVER,
+    nowMs: Math.max(state.nowMs, waitedUntilMs),
+  }
 }

@@ -1,27 +1,40 @@
 /** Reads from a history what each answer says about its lock. */
+import { isEarlierWrite } from '../../history/earlier-run-writes.ts'
 import type { HistoryOperation } from '../../history/operation-pairing.ts'
 import { durationMsOf } from '../../models/operations.ts'
-import type { Step } from '../execution/search.ts'
+import type { Interval } from '../execution/replay.ts'
 import { clientNameOf } from '../explain/value-format.ts'
 
 export const LEASE_OPERATIONS: readonly string[] = ['lock', 'renew', 'unlock']
 /** A service that counts whole milliseconds may end a lease this much early. */
 export const CLOCK_TICK_MS = 1
 
-export interface LockStep extends Step {
+/** Times are the service's own if it reports them. Otherwise they are bounds on the history's clock. */
+export type Clock = 'service' | 'history'
+
+export interface LockStep extends Interval {
   readonly operation: HistoryOperation
   readonly lock: string
   readonly token: number
   /** `refusal` reports the newest token. `write` succeeded with this token as its fence. */
   readonly kind: 'lock' | 'renew' | 'unlock' | 'holder' | 'refusal' | 'write'
   readonly client: string
-  /** Whether the times are the service's own. If not, they are bounds on the history's clock. */
-  readonly isExact: boolean
+  readonly clock: Clock
   /** The earliest and the latest time at which the step took effect. */
   readonly fromMs: number
   readonly atMs: number
   /** The earliest end of the lease that a `lock` or `renew` began. NaN if the history does not tell. */
   readonly untilMs: number
+}
+
+/** A request, or a copy of one, that may succeed at any time after its invocation, or never. */
+export interface UnknownRequest extends Interval {
+  readonly kind: 'lock' | 'renew' | 'unlock'
+  readonly client: string
+  /** The time of the invocation, on the history's clock. */
+  readonly requestMs: number
+  /** NaN if the request has no duration. */
+  readonly leaseMs: number
 }
 
 /** Returns no step for an operation that tells nothing about a lock. */
@@ -31,10 +44,10 @@ export function lockStepsOf(operation: HistoryOperation): LockStep[] {
   const kind = kindOf(operation)
   if (kind === null || typeof lock !== 'string' || typeof token !== 'number') return []
   const step = { operation, begin, end, lock, token, kind, client: clientNameOf(invoke) }
-  if (atMs !== undefined) return [{ ...step, isExact: true, fromMs: Number(atMs), atMs: Number(atMs), untilMs: Number(untilMs) }]
+  if (atMs !== undefined) return [{ ...step, clock: 'service', fromMs: Number(atMs), atMs: Number(atMs), untilMs: Number(untilMs) }]
   const fromMs = requestMsOf(operation)
   const answerMs = Math.ceil((completion?.time ?? 0) / 1e6)
-  return [{ ...step, isExact: false, fromMs, atMs: answerMs, untilMs: fromMs + leaseMsOf(operation) - CLOCK_TICK_MS }]
+  return [{ ...step, clock: 'history', fromMs, atMs: answerMs, untilMs: fromMs + leaseMsOf(operation) - CLOCK_TICK_MS }]
 }
 
 function kindOf({ f, outcome, completion }: HistoryOperation): LockStep['kind'] | null {
@@ -44,12 +57,20 @@ function kindOf({ f, outcome, completion }: HistoryOperation): LockStep['kind'] 
   return outcome === 'ok' && completion?.facts?.lock !== undefined ? 'write' : null
 }
 
-export function requestMsOf({ invoke }: HistoryOperation): number {
+/** `request` is one of `LEASE_OPERATIONS`. Returns nothing for the mark of a resumed run, which no client sent. */
+export function unknownRequestsOf(request: HistoryOperation): UnknownRequest[] {
+  const { f, invoke, begin } = request
+  if (isEarlierWrite(invoke)) return []
+  const sender = { kind: f as UnknownRequest['kind'], client: clientNameOf(invoke) }
+  return [{ ...sender, begin, end: Number.POSITIVE_INFINITY, requestMs: requestMsOf(request), leaseMs: leaseMsOf(request) }]
+}
+
+function requestMsOf({ invoke }: HistoryOperation): number {
   return Math.floor(invoke.time / 1e6)
 }
 
 /** Returns NaN if the request has no duration. */
-export function leaseMsOf({ invoke }: HistoryOperation): number {
+function leaseMsOf({ invoke }: HistoryOperation): number {
   return durationMsOf(String(invoke.value)) || Number.NaN
 }
 
