@@ -1,8 +1,18 @@
 /** Selects the writes of a key that can show in its last read. */
 import type Big from 'big.js'
 import { computeDecimal, parseDecimal } from '../../util/decimal.ts'
+import type { CheckLimits } from '../checker.ts'
+import type { Operations } from '../execution/replay.ts'
 import { unsequencedSendsOf } from '../explain/duplicate-writes.ts'
 import { isMutation, type KvOperation, type RegisterValue } from '../linearizability/register-model.ts'
+
+/** One key, with its steps in the order of their invocations. */
+export interface KeyHistory {
+  readonly key: string
+  readonly steps: readonly KvOperation[]
+  readonly read: KvOperation
+  readonly limits: CheckLimits
+}
 
 export interface LastWrites {
   readonly read: KvOperation
@@ -77,6 +87,20 @@ export function isResent({ operation }: KvOperation): boolean {
 
 export function asOptional(write: KvOperation): KvOperation {
   return { ...write, open: true, end: Number.POSITIVE_INFINITY }
+}
+
+/** How often the read and each write take effect. An acknowledged change that may have a second copy is in two lists. */
+export type WriteCounts = Readonly<Record<keyof Operations, readonly KvOperation[]>>
+
+export function countsOf({ overwrites, changes, read }: LastWrites, copies: Copies): WriteCounts {
+  const writes = [...overwrites, ...changes]
+  const seconds = copies === 'once' ? [] : changes
+  return {
+    once: [...writes.filter(({ open }) => !open), read],
+    atMostOnce: [...writes.filter(({ open }) => open), ...seconds],
+    // Unlike a second copy, these may also take effect after the answer.
+    anyNumberOfTimes: changes.filter((change) => isRepeatable(change, copies)).map(asOptional),
+  }
 }
 
 /** Whether some writes can give a read. */
