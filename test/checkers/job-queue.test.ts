@@ -123,6 +123,11 @@ test('a job that is currently taken or concurrently pushed is not reported missi
   expect(verdict(push(5, 1), { ...none(5), at: 4 })).toMatchObject({ verdict: 'unknown', why: expect.stringContaining('no later read') })
 })
 
+test('an answer without its facts is unknown, and the verdict names the fields', () => {
+  const bare: Told = { ...take(5, 'c1', '1.1', 105), facts: { atMs: 5, job: 1 } }
+  expect(verdict(push(1, 1), bare)).toMatchObject({ verdict: 'unknown', why: expect.stringContaining('facts.receipt, facts.untilMs') })
+})
+
 test('a queue that was only inspected does not mask the verdict of the other queues', () => {
   const look: Told = { client: 'c1', f: 'queue', key: 'another', value: null, at: 0, facts: { atMs: 0, jobs: 0 } }
   expect(verdict(look)).toMatchObject({ verdict: 'unknown', why: 'another: no job was enqueued, so none could be lost' })
