@@ -16,7 +16,7 @@ interface RowView {
 }
 
 const UNDECIDED = Symbol('too many rows to try')
-type Fault = string | typeof UNDECIDED | null
+type Violation = string | typeof UNDECIDED | null
 
 /** Finds a successful select that omitted a matching row, returned a row that does not match, or returned a stale value. */
 export function checkSelects(
@@ -37,9 +37,10 @@ export function checkSelects(
     for (const [key, row] of written) {
       const view = viewOf(table, row, select)
       const shown = (answered.get(key) ?? []).map(([, copy]) => copy)
-      const fault = view === null ? null : findFault(key, shown, view, query)
-      if (typeof fault === 'string') return { verdict: 'invalid', why: `${name} ${fault}`, witness: [...row.operations, select] }
-      if (fault === UNDECIDED) unjudged ??= { verdict: 'unknown', why: `${name} met too many concurrent writes of row ${key}`, witness: [] }
+      const violation = view === null ? null : findViolation(key, shown, view, query)
+      if (typeof violation === 'string') return { verdict: 'invalid', why: `${name} ${violation}`, witness: [...row.operations, select] }
+      if (violation === UNDECIDED)
+        unjudged ??= { verdict: 'unknown', why: `${name} met too many concurrent writes of row ${key}`, witness: [] }
     }
   }
   return unjudged
@@ -65,16 +66,16 @@ function viewOf(table: FragmentedTable, row: RowWriteHistory, select: ReadInterv
   }
 }
 
-function findFault(key: string, shown: readonly TableRow[], view: RowView, query: SelectQuery): Fault {
+function findViolation(key: string, shown: readonly TableRow[], view: RowView, query: SelectQuery): Violation {
   if (view.canShow(new Map()) === false) return `read row ${key}, which was inserted twice with different values`
   if (shown.length > 1 && !view.mayMove) return `returned row ${key} twice`
   if (shown.length === 0) return view.mayMove ? null : judgeOmission(key, view, query)
-  const faults = shown.map((copy) => judgeCopy(key, copy, view, query))
-  return faults.find((fault) => typeof fault === 'string') ?? (faults.includes(UNDECIDED) ? UNDECIDED : null)
+  const violations = shown.map((copy) => judgeCopy(key, copy, view, query))
+  return violations.find((violation) => typeof violation === 'string') ?? (violations.includes(UNDECIDED) ? UNDECIDED : null)
 }
 
 /** A select may omit a row only if one of its columns may fail the conditions. */
-function judgeOmission(key: string, view: RowView, query: SelectQuery): Fault {
+function judgeOmission(key: string, view: RowView, query: SelectQuery): Violation {
   const answers = usedColumns({ ...query, show: [] }).map((column) =>
     view.canShow(new Map([[column, (value) => !meetsConditions(query, column, value)]])),
   )
@@ -82,7 +83,7 @@ function judgeOmission(key: string, view: RowView, query: SelectQuery): Fault {
   return answers.includes(null) ? UNDECIDED : `did not show row ${key}`
 }
 
-function judgeCopy(key: string, copy: TableRow, view: RowView, query: SelectQuery): Fault {
+function judgeCopy(key: string, copy: TableRow, view: RowView, query: SelectQuery): Violation {
   /** Whether the row can meet the conditions while it has the copy's values in these columns. */
   const canMatch = (show: readonly string[]): boolean | null => {
     const testOf = (column: string) => (value: string | null) =>
