@@ -17,12 +17,12 @@ export interface Reason {
   readonly text: string
 }
 
-/** `isHeldBack` tells whether a link of the client may still hold a message, which is recorded only when it leaves. */
+/** `isInFlight` tells whether a link of the client may still hold a message, which is recorded only when it leaves. */
 export function reasonOf(
   request: ChosenRequest,
   messages: readonly RequestMessage[],
   recording: MessageRecording | null,
-  isHeldBack: boolean,
+  isInFlight: boolean,
   cutOff: readonly EndpointId[] = [],
 ): Reason {
   const { client, endNs, outcome, code, remark, isServed } = request
@@ -35,12 +35,12 @@ export function reasonOf(
   const withRemark = (text: string): string => (remark === undefined ? text : `${text}: ${remark}`)
 
   if (lastReply !== undefined && (isServed || (!isTimeout && !sent.some(({ time }) => time > lastReply.left)))) {
-    const isWhole = recording?.isComplete === true && recording.hasAllBodies && !isHeldBack
+    const isWhole = recording?.isComplete === true && recording.hasAllBodies && !isInFlight
     const stayedAlone = isWhole && !isServed && messages.every(({ from, to }) => from === client || to === client)
     const alone = stayedAlone && 'needed' in lastReply.fields ? `; ${lastReply.from} asked no other node for this request` : ''
     return { code: 'answered', text: describeAnswer(request, lastReply, messages) + alone }
   }
-  if (recording?.isComplete !== true || (sent.length === 0 && (isHeldBack || outcome === 'pending'))) {
+  if (recording?.isComplete !== true || (sent.length === 0 && (isInFlight || outcome === 'pending'))) {
     const text = isTimeout
       ? `${ending}, and the record does not show more`
       : `the request ${outcome === 'ok' ? 'was served' : `ended with ${code ?? outcome}`}`
