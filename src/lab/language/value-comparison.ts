@@ -25,7 +25,7 @@ export function compareValues(
   }
   const left = String(actual)
   const right = mayNameNode ? expandNodeNumber(left, String(expected)) : String(expected)
-  const order = isLiteral && (op === '=' || op === '!=') ? null : (compareEndless(actual, expected) ?? compareDecimals(left, right))
+  const order = isLiteral && (op === '=' || op === '!=') ? null : (compareInfinite(actual, expected) ?? compareDecimals(left, right))
   switch (op) {
     case '=':
       return order === null ? left === right : order === 0
@@ -43,7 +43,7 @@ export function compareValues(
 }
 
 /** Orders a number and an infinite latency. Returns null in any other case. */
-function compareEndless(actual: string | number, expected: string | number): number | null {
+function compareInfinite(actual: string | number, expected: string | number): number | null {
   const isDecimal = (value: string | number): boolean => normalizeDecimal(String(value)) !== null
   if (actual === Number.POSITIVE_INFINITY && isDecimal(expected)) return 1
   return expected === Number.POSITIVE_INFINITY && isDecimal(actual) ? -1 : null
