@@ -11,6 +11,13 @@ export interface ActionRequest {
   readonly number: number
 }
 
+/** A request with the values that the lab finds only when the command begins. */
+export interface ActionCall extends ActionRequest {
+  readonly key: string
+  /** Null if the command does not name the leader. */
+  readonly leader: EndpointId | null
+}
+
 export interface ActionExit {
   /** Null if the program was killed: at its time limit, by the signal, or with its node. */
   readonly code: number | null
@@ -30,7 +37,9 @@ export interface Operator {
   peersOf(id: EndpointId): readonly EndpointId[]
   /** Whether the node's server must run during the change. */
   needsServer(change: MemberChange, id: EndpointId): boolean
-  run(request: ActionRequest, signal: AbortSignal): Promise<ActionExit>
+  /** Whether the command names the leader. */
+  needsLeader(request: ActionRequest): boolean
+  run(call: ActionCall, signal: AbortSignal): Promise<ActionExit>
   /** Gives a stopped node the files of a new one. */
   reset(id: EndpointId): Promise<void>
 }

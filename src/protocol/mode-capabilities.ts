@@ -228,10 +228,28 @@ export interface ModeMembership {
   leaveProgress?(status: unknown): LeaveProgress | null
 }
 
+/** What a service file says about one of its actions. */
+export interface ActionTraits {
+  /** Whether its command names a second node. */
+  readonly takesOther: boolean
+  /** Whether its command has `{key}`. */
+  readonly takesKey: boolean
+  /** Whether chaos may run it beside another action. */
+  readonly overlaps: boolean
+  /** Whether it must succeed again once no fault is in force. */
+  readonly mustRecover: boolean
+  /** The time in which it must do so, if the file states one. */
+  readonly recoversWithinMs?: number
+  /** The time limit of one run. */
+  readonly withinMs: number
+}
+
 /** Which faults differ from those that every mode has. */
 export interface ModeFaults {
   /** The names of what an operator can do with the command `act`. */
   readonly actions?: readonly string[]
+  /** The traits of each of `actions`. */
+  readonly actionTraits?: Readonly<Record<string, ActionTraits>>
   /**
    * The faults that cannot work in this mode, each with the reason. A key is a command (`clock`, `powercut`) or an option of `link`
    * (`corrupt`, `dup`). The parser refuses them, and `chaos`, help and completion leave them out.

@@ -1,7 +1,7 @@
 /** The parts of a round for what the operator of a service does. Its actions also run during all other parts. */
 import { type FaultKind, HELD_KINDS } from '../../protocol/mode-chaos.ts'
 import { allows, chaosStart, hasExternalNodes, type Round } from './round.ts'
-import { LATE_LOADS, lateLoad } from './round-load.ts'
+import { busyLateLoad, LATE_LOADS, lateLoad } from './round-load.ts'
 import { changeOfLoad, changeToPatientLoad, writeBack } from './round-parts.ts'
 import { recoveryCommands } from './round-recovery.ts'
 
@@ -11,14 +11,17 @@ const ACTION_PART_LENGTHS = 4
 export function actionPart(round: Round): string[] {
   const seconds = actionSeconds(round)
   if (seconds === 0) return []
-  return ['# These faults aim at actions.', ...part(round, [...round.random.shuffle(HELD_KINDS), 'delay'], LATE_LOADS.actions, seconds)]
+  const movesKeys = round.actions.some((name) => round.mode.faults?.actionTraits?.[name]?.takesKey === true)
+  const load = (): string => (movesKeys ? busyLateLoad(round, LATE_LOADS.actions) : lateLoad(round, LATE_LOADS.actions, seconds * 1000))
+  return ['# These faults aim at actions.', ...part(round, [...round.random.shuffle(HELD_KINDS), 'delay'], load, seconds)]
 }
 
 /** The further kinds are those that strike during a change. `chaos stop` waits for the node's return. */
 export function membershipPart(round: Round): string[] {
   const seconds = membershipSeconds(round)
   if (seconds === 0) return []
-  return ['# A node leaves, and joins again.', ...part(round, ['membership', 'partition', 'kill', 'sleep'], LATE_LOADS.members, seconds)]
+  const load = (): string => lateLoad(round, LATE_LOADS.members, seconds * 1000)
+  return ['# A node leaves, and joins again.', ...part(round, ['membership', 'partition', 'kill', 'sleep'], load, seconds)]
 }
 
 export function operatorSeconds(round: Round): number {
@@ -33,9 +36,9 @@ function membershipSeconds(round: Round): number {
   return hasExternalNodes(round) && allows(round, 'membership') ? round.seconds : 0
 }
 
-function part(round: Round, kinds: readonly FaultKind[], load: number, seconds: number): string[] {
+function part(round: Round, kinds: readonly FaultKind[], load: () => string, seconds: number): string[] {
   return [
-    ...changeOfLoad(round, () => lateLoad(round, load, seconds * 1000)),
+    ...changeOfLoad(round, load),
     ...writeBack(round),
     chaosStart(round, `kinds=${kinds.filter((kind) => allows(round, kind)).join(',')}`),
     `wait ${seconds}s`,

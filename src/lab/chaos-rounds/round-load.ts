@@ -24,7 +24,7 @@ const PERIOD_OF_HIGHEST_RATE = 3
 /** On one `contended` key, requests overlap. On many `quiet` keys, a lost write or delete is not overwritten before the final reads. */
 export type LoadShape = 'contended' | 'quiet'
 
-const KEYS = { first: 3, contended: 1, quiet: 60, inTurn: 3 }
+const KEYS = { first: 3, contended: 1, quiet: 60, inTurn: 3, moved: 6 }
 /** No message overwrites another, so all parts share these queues. A client then declares none while a fault is under way. */
 const QUEUES = 3
 /** The positions of the later loads in a round. There are three crashes. */
@@ -120,6 +120,12 @@ export const LATE_LOADS = { slowEpisodes: 3, extraFault: 4, actions: 5, members:
 /** Returns such a load for faults of `ms`. The parts differ in length, so each has room for the most keys. */
 export function lateLoad(round: Round, turn: number, ms: number): string {
   return longFaultLoad(round, ms, turn, Number.POSITIVE_INFINITY)
+}
+
+/** Returns a late load on so few keys that one which an action moves is written during the move. */
+export function busyLateLoad(round: Round, turn: number): string {
+  const position = LONG_FAULTS + turn * (round.choices.keys === undefined ? MAX_LONG_POSITIONS : 1)
+  return loadCommand(round, { keys: KEYS.moved, position, mix: laterMix(round, MIXES.first) })
 }
 
 /** Returns the load under which the failover time is measured. Its many keys reach every shard. */

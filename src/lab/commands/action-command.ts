@@ -4,7 +4,11 @@ import { assert } from '../../protocol/assert.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import { MAX_ACTION_NUMBER } from '../../protocol/mode-chaos.ts'
 import type { ActCommand } from '../language/command-ast.ts'
+import { commandParts, printCommand } from '../language/command-parts.ts'
+import { quoteIfNeeded } from '../language/parser/tokenizer.ts'
 import type { Run } from '../run/run.ts'
+import { busyKey } from './busy-keys.ts'
+import { leadersOf } from './chaos/auto/cluster-roles.ts'
 import { type CommandScope, resolveOneNode } from './command-context.ts'
 import { type CommandOutcome, fail, ok, Refusal, unknown, value } from './command-outcome.ts'
 import { missingProgramField } from './exec-command.ts'
@@ -12,21 +16,38 @@ import { missingProgramField } from './exec-command.ts'
 /** Chaos runs hundreds of actions, and the record keeps the answer of each. */
 const MAX_OUTPUT_CHARACTERS = 2_000
 
-export async function executeAct(scope: CommandScope, { action, nodes, other, number }: ActCommand): Promise<CommandOutcome> {
+export async function executeAct(scope: CommandScope, { action, nodes, other, number, key }: ActCommand): Promise<CommandOutcome> {
   const { run, signal } = scope
   const node = await resolveOneNode(scope, nodes, 'act')
   refuseOtherRole(run, action, node)
   const second = other === null ? (runningPeers(run, node)[0] ?? node) : await resolveOtherNode(scope, other)
-  return runAction(run, { name: action, node, other: second, number: number ?? numberOfSeed(run) }, signal)
+  return runAction(run, { name: action, node, other: second, number: number ?? numberOfSeed(run) }, signal, key)
 }
 
-export async function runAction(run: Run, request: ActionRequest, signal: AbortSignal): Promise<CommandOutcome> {
-  const exit = await operatorOf(run).run(request, signal)
+/** Without `key`, the command gets one that the clients are busy with. */
+export async function runAction(run: Run, request: ActionRequest, signal: AbortSignal, key: string | null = null): Promise<CommandOutcome> {
+  const operator = operatorOf(run)
+  const leader = operator.needsLeader(request) ? await findLeader(run, request.number) : null
+  if (leader === undefined) return fail('no-leader', `"${request.name}" names the leader, and no leader is known now`)
+  const exit = await operator.run({ ...request, key: key ?? busyKey(run.history.events(), request.number), leader }, signal)
   const output = exit.output.trim().slice(-MAX_OUTPUT_CHARACTERS)
   if (exit.code === 0) return output === '' ? ok() : value(output)
   const said = output === '' ? '' : `: ${output.replace(/\s+/g, ' ')}`
   if (exit.code === null) return unknown('timeout', `the program was killed before it had finished${said}`)
   return { ...fail('exit', `code ${exit.code}${said}`), ...missingProgramField(exit.code) }
+}
+
+/** Returns the command that runs this action. */
+export function actLine({ name, node, other, number }: ActionRequest, key: string | null): string {
+  const options = { other, number: String(number), ...(key !== null && { key: quoteIfNeeded(key) }) }
+  return printCommand(commandParts('act', { sides: [[node]], words: [name], options }))
+}
+
+/** `number` chooses among several leaders. */
+async function findLeader(run: Run, number: number): Promise<EndpointId | undefined> {
+  await run.refresh()
+  const leaders = leadersOf(run)
+  return leaders[number % leaders.length]
 }
 
 export async function resolveOtherNode(scope: CommandScope, set: ActCommand['nodes']): Promise<EndpointId> {

@@ -408,6 +408,7 @@ export interface ActCommand {
   readonly action: string
   readonly other: SetExpr | null
   readonly number: number | null
+  readonly key: string | null
 }
 
 export interface KeysCommand {

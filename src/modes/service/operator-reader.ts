@@ -8,6 +8,7 @@ import { optionalKeys, readWithin } from './value-reader.ts'
 const MAX_ACTIONS = 16
 const DEFAULT_WITHIN_MS = 30_000
 const EXPECTED = 'a command, or { run: [./admin.sh, "{real}"], within: 1m }'
+const RECOVERS = 'true, false, or a duration with its unit, such as 2m, of at most 10m'
 
 export function readOperator(fields: ReadonlyMap<string, Field>, scope: Scope): Pick<RoleSpec, 'actions' | 'memberChanges'> {
   const optional = optionalKeys(fields)
@@ -27,9 +28,27 @@ function readActions(field: Field, scope: Scope): Record<string, ActionSpec> {
     if (name === 'leave' || name === 'join') action.fail(`${name} is a key of its own. Write it beside "actions"`)
     if (!/^[a-z][a-z\d-]{0,31}$/.test(name) || name === NO_ACTIONS)
       action.fail(`${excerpt(name)} cannot be the name of an action. Choose another, of lower-case letters, digits and -`)
-    return [name, readAction(action, scope, [])]
+    return [name, readNamedAction(action, scope)]
   })
   return Object.fromEntries(entries)
+}
+
+function readNamedAction(field: Field, scope: Scope): ActionSpec {
+  const action = readAction(field, scope, ['overlap', 'recovers'])
+  if (!field.hasKeys) return action
+  const optional = optionalKeys(field.map(EXPECTED))
+  const overlaps = optional(
+    'overlap',
+    (overlap) => booleanOf(overlap, 'true or false') ?? overlap.fail(`${overlap.label} takes true or false`),
+  )
+  const recovers = optional('recovers', (value) => booleanOf(value, RECOVERS) ?? readWithin(value, RECOVERS))
+  return { ...action, ...(overlaps !== null && { overlaps }), ...(recovers !== null && { recovers }) }
+}
+
+/** Returns null for any other text than true or false. */
+function booleanOf(field: Field, expected: string): boolean | null {
+  const word = field.text(expected).toLowerCase()
+  return word === 'true' || word === 'false' ? word === 'true' : null
 }
 
 function readAction(field: Field, scope: Scope, furtherKeys: readonly string[]): ActionSpec {

@@ -54,7 +54,8 @@ export function readNodes(root: Field, fields: Fields, settingNames: readonly st
   const rolesField = fields.get('roles')
   if (rolesField !== undefined) return readRoles(rolesField, fields, settingNames)
   fields.get('client-role')?.fail('client-role is set, but the file defines no roles. Add the key "roles", or remove client-role')
-  const { role, scopes } = readRole(root, fields, DEFAULT_NODES, { settingNames, hasRoles: false, lists: listsOf(fields, '') })
+  const vocabulary = { settingNames, hasRoles: false, hasLeaders: fields.has('leader'), lists: listsOf(fields, '') }
+  const { role, scopes } = readRole(root, fields, DEFAULT_NODES, vocabulary)
   return { main: role, scopes, roles: null }
 }
 
@@ -77,7 +78,7 @@ function readRoles(field: Field, top: Fields, settingNames: readonly string[]): 
   const listsOfRoles = written.flatMap(({ name, fields }) => [...listsOf(fields, `.${name}`)])
   const read = written.map(({ name, owner, fields }, at) => {
     const lists = new Map([...listsOf(fields, ''), ...listsOfRoles])
-    const { role, scopes } = readRole(owner, fields, 1, { settingNames, hasRoles: true, lists })
+    const { role, scopes } = readRole(owner, fields, 1, { settingNames, hasRoles: true, hasLeaders, lists })
     const after = optionalKeys(fields)('after', (value) => readEarlierRoles(value, names, at)) ?? []
     return { role, scopes, named: { ...role, name, after, servesClients: called.includes(name) } }
   })

@@ -7,6 +7,7 @@ import { placeholdersIn } from '../../util/placeholders.ts'
 import { withHttpWorkload } from '../servers/http-mode.ts'
 import { SERVER_OPERATIONS, serverMode } from '../servers/server-mode.ts'
 import { switchoverCommand } from '../servers/switchover-command.ts'
+import { actionTraitsOf, highestFixedNode } from './action-traits.ts'
 import { FENCE, loadMixOf, modeOperationsOf } from './client-operations.ts'
 import {
   CHECKS_OF_NEW_VALUES,
@@ -45,6 +46,7 @@ export function serviceMode(source: ModeSource): Mode {
   const canPromote = rolesOf(spec).some(({ promote }) => promote !== null)
   const commands = [...(canPromote ? [PROMOTE] : []), ...(switchoverRoleOf(spec, rolesOf(spec)) ? [switchoverCommand('leader')] : [])]
   const changesMembers = rolesOf(spec).some(({ memberChanges }) => memberChanges !== undefined)
+  const actionTraits = actionTraitsOf(spec)
   const plain = serverMode({
     name: spec.name,
     driver: 'service',
@@ -60,7 +62,7 @@ export function serviceMode(source: ModeSource): Mode {
     validateSettings: (_settings, nodes) => whyNotOn(spec, nodes),
     operations: [...modeOperationsOf(spec), ...commands.map(({ name }) => name), ...(changesMembers ? ['leave', 'join'] : [])],
     ...(changesMembers && { membership: {} }),
-    faults: { actions: [...new Set(rolesOf(spec).flatMap(({ actions = {} }) => Object.keys(actions)))] },
+    faults: { actions: Object.keys(actionTraits), actionTraits },
     commands: [...lockQueueCommands.filter(({ name }) => spec.operations.includes(name)), ...commands],
     checks: spec.checks,
     topology: { defaultNodeCount: spec.nodes },
@@ -111,6 +113,9 @@ function ownSettings({ settings = {} }: ServiceSpec): SettingSpec[] {
 function whyNotOn(spec: ServiceSpec, nodes: number): string | null {
   if (spec.roles !== undefined && nodes !== spec.nodes)
     return `the roles of ${spec.name} have ${spec.nodes} nodes in all, not ${nodes}. Change the numbers in the service file`
+  const fixed = highestFixedNode(spec)
+  if (fixed > nodes)
+    return `a command of the service file names the node n${fixed}, but ${spec.name} runs on ${nodes}. Name another node, or run more`
   return nodes > MAX_SERVICE_NODES ? `a service runs on at most ${MAX_SERVICE_NODES} nodes` : null
 }
 

@@ -38,6 +38,10 @@ export type AwaitedProbe = ProbeSpec & { readonly withinMs: number }
 export interface ActionSpec {
   readonly command: CommandTemplate
   readonly withinMs: number
+  /** Whether chaos may run it beside another action. Default: true. */
+  readonly overlaps?: boolean
+  /** The time in which it must succeed again after the faults, or whether it must at all. Default: true. */
+  readonly recovers?: boolean | number
 }
 
 export interface MemberChangeSpec extends ActionSpec {

@@ -1,11 +1,14 @@
 /** Reads the templates of a service file, and checks that each uses only the placeholders that have a value where it stands. */
+import { nodeIds } from '../../protocol/endpoint-ids.ts'
 import { placeholdersIn } from '../../util/placeholders.ts'
 import { excerpt, type Field, spellingHint } from '../../util/yaml-reader.ts'
-import type { CommandTemplate } from './service-spec.ts'
+import { type CommandTemplate, MAX_SERVICE_NODES } from './service-spec.ts'
 
 /** The placeholders that a template may use, and the reasons why it may not use certain others. */
 export interface Scope {
   readonly names: readonly string[]
+  /** Further placeholders, which would make the list in an error too long. */
+  readonly unlisted?: readonly string[]
   readonly refusals: ReadonlyMap<string, string>
 }
 
@@ -16,12 +19,14 @@ export interface Vocabulary {
   readonly settingNames: readonly string[]
   /** Whether the file has the key `roles`. */
   readonly hasRoles: boolean
+  /** Whether some role has a leader probe. */
+  readonly hasLeaders: boolean
   /** For each list, such as `peers` or `members.router`, whether the file has its template. */
   readonly lists: ReadonlyMap<string, boolean>
 }
 
 /** Returns the placeholders of a node's own templates, of an action, of an entry of `peers` or `members`, and of the client's command. */
-export function scopesOf({ portNames, settingNames, hasRoles, lists }: Vocabulary): Scopes {
+export function scopesOf({ portNames, settingNames, hasRoles, hasLeaders, lists }: Vocabulary): Scopes {
   const everywhere = ['nodes', 'password', ...portNames.map((name) => `port.${name}`), ...settingNames.map((name) => `setting.${name}`)]
   const identity = ['name', 'index', 'front', ...(hasRoles ? ['role'] : [])]
   const refuse = (names: readonly string[], why: (name: string) => string): [string, string][] => names.map((name) => [name, why(name)])
@@ -31,19 +36,29 @@ export function scopesOf({ portNames, settingNames, hasRoles, lists }: Vocabular
     const example = role === undefined ? `{port.${portNames.at(-1)}}` : '{port.NAME}'
     return `${role === undefined ? 'the file' : `the role ${role}`} has no key ${key}. Add one, as in ${key}: "{front}:${example}"`
   }
-  const ofActions = ['number', ...['name', 'index', 'real', 'front', 'dir'].map((name) => `other.${name}`)]
+  const factsOf = (subject: string): string[] => ['name', 'index', 'real', 'front', 'dir'].map((fact) => `${subject}.${fact}`)
+  const ofLeader = factsOf('leader')
+  const ofActions = ['number', 'key', ...factsOf('other'), ...factsOf('n1')]
+  const ofLaterNodes = nodeIds(MAX_SERVICE_NODES).slice(1).flatMap(factsOf)
   const node: Scope = {
     names: [...identity, 'real', 'dir', ...everywhere, ...listsThat(true)],
     refusals: new Map([
       ['pair', 'this placeholder is the address of another node. Use it only under the key "peers" or "members"'],
       ['addresses', 'this placeholder works only in the client command. Use {members}'],
       ...refuse(listsThat(false), whyNoList),
-      ...refuse(ofActions, () => 'this placeholder works only under the keys "actions", "leave" and "join"'),
+      ...refuse(
+        [...ofActions, ...ofLeader, ...ofLaterNodes],
+        () => 'this placeholder works only under the keys "actions", "leave" and "join"',
+      ),
     ]),
   }
   return {
     node,
-    action: { ...node, names: [...node.names, ...ofActions] },
+    action: {
+      names: [...node.names, ...ofActions, ...(hasLeaders ? ofLeader : [])],
+      unlisted: ofLaterNodes,
+      refusals: new Map([...node.refusals, ...refuse(ofLeader, () => 'the lab cannot tell which node leads. Add the key "leader"')]),
+    },
     entry: {
       names: [...identity, 'pair', ...everywhere],
       refusals: new Map([['real', 'nodes would connect to each other directly, so no network fault would affect them. Use {front}']]),
@@ -60,9 +75,9 @@ export function scopesOf({ portNames, settingNames, hasRoles, lists }: Vocabular
   }
 }
 
-export function readTemplate(field: Field, { names, refusals }: Scope, expected: string): string {
+export function readTemplate(field: Field, { names, unlisted = [], refusals }: Scope, expected: string): string {
   const template = field.text(expected)
-  const unknown = placeholdersIn(template).find(({ name }) => !names.includes(name))
+  const unknown = placeholdersIn(template).find(({ name }) => !names.includes(name) && !unlisted.includes(name))
   if (unknown === undefined) return template
   const [name, refusal] = [excerpt(unknown.name), refusals.get(unknown.name)]
   const hint = spellingHint(name, names, (known) => `{${known}}`)

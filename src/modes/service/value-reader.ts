@@ -41,8 +41,7 @@ export function readWords(field: Field, known: readonly string[]): string[] {
 }
 
 /** Reads the value of a key `within`, in milliseconds. */
-export function readWithin(field: Field): number {
-  const expected = 'a duration with its unit, such as 20s, of at most 10m'
+export function readWithin(field: Field, expected = 'a duration with its unit, such as 20s, of at most 10m'): number {
   const withinMs = parseDuration(field.text(expected)) ?? 0
   return withinMs > 0 && withinMs <= MAX_WITHIN_MS ? withinMs : field.fail(`${field.label} takes ${expected}`)
 }

@@ -1,4 +1,5 @@
 /** Runs the commands that a service file has under `actions`, `leave` and `join`. */
+import { subjectsOf } from '../../../modes/service/action-traits.ts'
 import type { ActionSpec } from '../../../modes/service/service-spec.ts'
 import { assert } from '../../../protocol/assert.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
@@ -17,6 +18,7 @@ export function serviceOperator(host: ServerHost, templates: ServiceTemplates, p
     nodesWith: (name) => host.nodes.filter((id) => specOf(name, id) !== undefined),
     peersOf: (id) => templates.roleOf(id).ids.filter((peer) => peer !== id),
     needsServer: (change, id) => templates.roleOf(id).memberChanges?.[change].needsServer === true,
+    needsLeader: ({ name, node }) => subjectsOf(specOf(name, node)?.command ?? []).includes('leader'),
     async run(request, signal) {
       const spec = specOf(request.name, request.node)
       assert(spec !== undefined, 'the lab runs an action only at a node that has it')

@@ -2,6 +2,7 @@
 import { accessSync, constants, statSync } from 'node:fs'
 import { basename, dirname, resolve } from 'node:path'
 import { programPathOf } from '../../../modes/servers/settings.ts'
+import { operatorCommandsOf } from '../../../modes/service/action-traits.ts'
 import { rolesOf, type ServiceSpec } from '../../../modes/service/service-spec.ts'
 import { EnvironmentFailure, systemReasonOf } from '../../../util/io/environment-errors.ts'
 import { isExecutableFile } from '../../../util/io/executable-file.ts'
@@ -23,7 +24,7 @@ export function findServicePrograms(
   const servers = fixedNamesOf(roles.map(({ start }) => start))
   const tools = fixedNamesOf([
     ...roles.flatMap(({ init, setup, promote, switchover = null }) => [init, setup, promote, switchover]),
-    ...roles.flatMap(({ actions, memberChanges }) => Object.values({ ...actions, ...memberChanges }).map(({ command }) => command)),
+    ...roles.flatMap(operatorCommandsOf),
     ...probes.map((probe) => (probe?.kind === 'run' ? probe.command : null)),
     spec.setup,
     spec.client,

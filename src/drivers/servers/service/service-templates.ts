@@ -10,7 +10,7 @@ import {
 import { assert } from '../../../protocol/assert.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { fillPlaceholders } from '../../../util/placeholders.ts'
-import type { ActionRequest } from '../../operator.ts'
+import type { ActionCall } from '../../operator.ts'
 import type { Command, ServerHost } from '../types.ts'
 import { findServicePrograms } from './service-programs.ts'
 
@@ -51,11 +51,14 @@ export class ServiceTemplates {
     return this.#command(template, fill, env)
   }
 
-  actionCommand(template: CommandTemplate, { node, other, number }: ActionRequest): Command {
+  actionCommand(template: CommandTemplate, { node, other, number, key, leader }: ActionCall): Command {
     const lookUp = (name: string): string => {
-      const [kind, detail = ''] = name.split('.')
+      const [kind = '', detail = ''] = name.split('.')
       if (kind === 'number') return String(number)
-      return kind === 'other' ? this.#valueOf(detail, other, node) : this.#valueOf(name, node, node)
+      if (kind === 'key') return key
+      const named = kind === 'other' ? other : kind === 'leader' ? leader : this.#host.nodes.find((id) => id === kind)
+      assert(named !== null, 'the lab finds the leader for a command that names it')
+      return named === undefined ? this.#valueOf(name, node, node) : this.#valueOf(detail, named, node)
     }
     return this.nodeCommand(template, node, (word) => fillPlaceholders(word, lookUp))
   }

@@ -14,13 +14,14 @@ export function actionCommands(mode: Mode): CommandDefinition[] {
       name: 'act',
       effect: 'action',
       isHostWork: true,
-      usage: ['act S ACTION [other=S] [number=N]'],
+      usage: ['act S ACTION [other=S] [number=N] [key=K]'],
       help: `runs an action of the service file for one node: ${actions.join(', ')}`,
       examples: [`act n1 ${actions[0]}`, `act n1 ${actions[0]} other=n3 number=7`],
       args: [{ kind: 'node' }, { kind: 'word', choices: actions }],
       options: [
         { name: 'other', kind: 'node', help: 'the second node; by default the first other one that runs' },
         { name: 'number', kind: 'count', min: 0, max: MAX_ACTION_NUMBER, help: 'the value of {number}; by default from the seed' },
+        { name: 'key', kind: 'text', help: 'the value of {key}; by default a key that was written lately' },
       ],
       parse(cursor) {
         const nodes = cursor.nodesWord()
@@ -28,7 +29,8 @@ export function actionCommands(mode: Mode): CommandDefinition[] {
         const action = cursor.word('an action')
         const why = whyUnknownAction(mode, [action])
         if (why !== null) reject(why, column)
-        return { name: 'act', nodes, action, other: cursor.nodeOption('other') ?? null, number: cursor.number('number') ?? null }
+        const other = cursor.nodeOption('other') ?? null
+        return { name: 'act', nodes, action, other, number: cursor.number('number') ?? null, key: cursor.keyOption('key') ?? null }
       },
     },
   ])

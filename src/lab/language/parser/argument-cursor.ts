@@ -135,13 +135,13 @@ export class ArgumentCursor {
 
   key(): string {
     const token = this.wordToken('a key')
-    const column = token.start + 1
-    const key = normalizeKey(token.text)
-    const size = utf8Encoder.encode(key).length
-    if (size === 0) reject('a key may not be empty', column)
-    if (size > MAX_KEY_BYTES) reject(`the key has ${size} bytes; the limit is ${MAX_KEY_BYTES}`, column)
-    if (/[\u0000-\u001f\u007f]/.test(key)) reject('a key may not hold control characters', column)
-    return key
+    return checkedKey(token.text, token.start + 1)
+  }
+
+  /** Returns the value of an option of the kind `text` as a key, or undefined if it was not given. */
+  keyOption(name: string): string | undefined {
+    const token = this.line.tokens.find((own): own is OptionToken => own.kind === 'option' && own.name === name)
+    return token === undefined ? undefined : checkedKey(token.value, token.valueStart + 1)
   }
 
   /** Reads the next value. Returns null for the unquoted word `none`, which stands for an absent value. */
@@ -298,6 +298,15 @@ export class ArgumentCursor {
   #rules(clients: boolean, rest: boolean): SetRules {
     return { context: this.context, clients, rest }
   }
+}
+
+function checkedKey(text: string, column: number): string {
+  const key = normalizeKey(text)
+  const size = utf8Encoder.encode(key).length
+  if (size === 0) reject('a key may not be empty', column)
+  if (size > MAX_KEY_BYTES) reject(`the key has ${size} bytes; the limit is ${MAX_KEY_BYTES}`, column)
+  if (/[\u0000-\u001f\u007f]/.test(key)) reject('a key may not hold control characters', column)
+  return key
 }
 
 function textOf(token: Token): string {

@@ -28,6 +28,23 @@ describe.runIf(process.platform === 'linux')("an operator's commands", () => {
     expect(code, err).toBe(0)
   })
 
+  test('get a busy key, the leader and a fixed node', async () => {
+    const { code, err } = await operatedService({
+      actions: { say: ['printf', '<%s>', '{key}'], name: ['echo', '{leader.name} {n3.index}'] },
+      leader: { run: ['test', '{name}', '=', 'n2'] },
+    }).run([
+      'act n1 say\n<k1>',
+      'put a 1 timeout=30s',
+      'get b timeout=30s\nnone',
+      'act n1 say\n<a>',
+      'act n1 say key="-a b"\n<-a b>',
+      'act n1 name\nn2 3',
+      'kill n2',
+      'act n1 name\nfail no-leader',
+    ])
+    expect(code, err).toBe(0)
+  })
+
   test('a forbidden line of a log fails the lab', async () => {
     const { code, suite } = await operatedService({ fatal: ['compacting * entries'] }).run(['act n2 compact', 'put a 1 timeout=30s'])
     expect([code, suite.incidents.map(({ kind }) => kind)]).toEqual([1, ['log']])

@@ -1,9 +1,10 @@
 /** Runs the actions of `chaos start faults=auto actions=…`, between and during the faults. */
 import type { ActionRequest } from '../../../../drivers/operator.ts'
+import type { ActionTraits } from '../../../../protocol/mode-capabilities.ts'
 import { MAX_ACTION_NUMBER } from '../../../../protocol/mode-chaos.ts'
 import type { Random } from '../../../../protocol/random.ts'
-import { commandParts, printCommand } from '../../../language/command-parts.ts'
-import { operatorOf } from '../../action-command.ts'
+import { actLine, operatorOf } from '../../action-command.ts'
+import { busyKey } from '../../busy-keys.ts'
 import type { ChaosRunner } from '../chaos-runner.ts'
 import { liveProcesses } from './cluster-roles.ts'
 import { AMOUNT } from './tuning.ts'
@@ -14,7 +15,8 @@ const MAX_RUNNING = 3
 export class ActionSchedule {
   readonly #runner: ChaosRunner
   readonly #names: readonly string[]
-  readonly #running = new Set<Promise<unknown>>()
+  /** The actions that run or wait for their turn, each with whether it may overlap. */
+  readonly #running = new Map<Promise<void>, boolean>()
 
   constructor(runner: ChaosRunner, names: readonly string[]) {
     this.#runner = runner
@@ -31,7 +33,7 @@ export class ActionSchedule {
       const action = this.#running.size < MAX_RUNNING ? this.draw(random, names[count++ % names.length]) : null
       if (action !== null) this.begin(action)
     }
-    await Promise.all(this.#running)
+    await Promise.all(this.#running.keys())
   }
 
   /** Returns null if no member with that action runs. The second node may be down, as it may be for a real operator. */
@@ -45,10 +47,23 @@ export class ActionSchedule {
     return { name, node, other: peers.length === 0 ? node : random.pick(peers), number: random.between(0, MAX_ACTION_NUMBER) }
   }
 
-  begin({ name, node, other, number }: ActionRequest): void {
-    if (this.#runner.stopping.aborted) return
-    const command = commandParts('act', { sides: [[node]], words: [name], options: { other, number: String(number) } })
-    const work: Promise<unknown> = this.#runner.act(name, printCommand(command)).finally(() => this.#running.delete(work))
-    this.#running.add(work)
+  /** An action that must not overlap waits for those before it, and the later ones wait for it. */
+  begin(action: ActionRequest): void {
+    const overlaps = this.#traitsOf(action)?.overlaps !== false
+    const awaited = [...this.#running].flatMap(([earlier, mayOverlap]) => (overlaps && mayOverlap ? [] : earlier))
+    const done = awaited.length === 0 ? this.#act(action) : Promise.all(awaited).then(() => this.#act(action))
+    const work: Promise<void> = done.finally(() => this.#running.delete(work))
+    this.#running.set(work, overlaps)
+  }
+
+  async #act(action: ActionRequest): Promise<void> {
+    const { run, stopping } = this.#runner
+    if (stopping.aborted) return
+    const key = this.#traitsOf(action)?.takesKey === true ? busyKey(run.history.events(), action.number) : null
+    await this.#runner.act(action.name, actLine(action, key))
+  }
+
+  #traitsOf({ name }: ActionRequest): ActionTraits | undefined {
+    return this.#runner.run.mode.faults?.actionTraits?.[name]
   }
 }
