@@ -12,6 +12,7 @@ import type { EndpointId, InspectQuery } from '../protocol/machine.ts'
 import type { Mode, Settings } from '../protocol/mode.ts'
 import type { Span } from '../report/outage.ts'
 import type { SyncMode } from '../runtime/process/ipc-messages.ts'
+import type { ReadonlyTrail, TimedEntry } from '../util/event-trail.ts'
 import type { RunClock } from '../util/io/run-clock.ts'
 import type { Secrets } from '../util/secrets.ts'
 import type { ClientConnection, ConnectionOptions, ProbeConnection, ProbeConnectionOptions } from '../workload/client-connection.ts'
@@ -163,6 +164,20 @@ export interface AwaitedProcess {
   readonly pid?: number | undefined
 }
 
+/** A line of a server's standard output or standard error. It may hold secrets. */
+export interface ServerLogLine extends TimedEntry {
+  readonly node: EndpointId
+  readonly text: string
+}
+
+/** What real servers show of their steps. */
+export interface ServerProgress {
+  /** Returns the log of all incarnations of the server. */
+  logOf(id: EndpointId): ReadonlyTrail<ServerLogLine>
+  /** See `TrafficTurns`. */
+  turnsBetween(a: EndpointId, b: EndpointId): ReadonlyTrail<TimedEntry>
+}
+
 export interface Driver {
   /** The ids of the nodes that the run starts with. */
   readonly nodes: readonly EndpointId[]
@@ -187,6 +202,7 @@ export interface Driver {
    */
   repair?(): Promise<readonly string[]>
   readonly operator?: Operator | undefined
+  readonly progress?: ServerProgress
   readonly alarmingLines?: AlarmingLines | undefined
   /** What the servers' program gave as its version, without secrets. Set once the cluster has started, if the program told it. */
   readonly serverVersion?: string | undefined

@@ -274,6 +274,7 @@ export class Lab implements LabPort {
     const takeUseBack = author === 'person' ? this.session.noteUsed(typedNameOf(command), staysIdle) : null
     const faults = run.history.recorder.faults().length
     const beganNs = run.clock.nowNs()
+    if (author === 'person') run.stepOrigin.noteCommand(command, beganNs)
     const live = command.name === 'restart' ? run.processViews().flatMap(({ id, state }) => (state === 'live' ? [id] : [])) : []
     const earlierFault = run.lastFault
     // Both end connections, as a fault does.

@@ -47,6 +47,7 @@ import { LogWatch } from './process/log-watch.ts'
 import { ProgramRunner } from './process/program-runner.ts'
 import { RunCleaner } from './process/run-cleaner.ts'
 import { ServerProcess } from './server-process.ts'
+import { ServerProgressRecord } from './server-progress.ts'
 import { askVersion } from './server-version.ts'
 import type { CreateSystem, Environment, MemberStatus, ServerSystem } from './types.ts'
 import { pollUntil, unlessAborted } from './waiting.ts'
@@ -92,6 +93,7 @@ export class ServerDriver implements Driver {
   readonly hosts: Readonly<Record<EndpointId, MemberHosts>>
   readonly application: Application
   readonly otherStores: readonly OtherStore[]
+  readonly progress: ServerProgressRecord
   readonly createOperationSources?: (plan: LoadPlan) => readonly OperationSource[]
   primaryRecord: PrimaryWatch | undefined
   serverVersion: string | undefined
@@ -121,6 +123,7 @@ export class ServerDriver implements Driver {
     this.network = relay
     this.hosts = Object.fromEntries(host.members.map((id) => [id, { real: relay.addresses.real(id), front: relay.addresses.front(id) }]))
     this.otherStores = otherStores
+    this.progress = new ServerProgressRecord(relay)
     this.#options = options
     this.#host = host
     this.#system = system
@@ -387,6 +390,7 @@ export class ServerDriver implements Driver {
     return new LogWatch({
       patterns: this.#system.fatalPatterns,
       mask,
+      onLine: (text) => this.progress.logOf(node).add({ node, text, atNs: this.#options.clock.nowNs() }),
       onFatal: (fatal, isUpdate) => this.#host.emit(node, { type: FATAL_LINE_EVENT, ...fatal, isUpdate }),
       onAlarming: (line) => {
         this.alarmingLines ??= { count: 0, node, first: mask(line) }

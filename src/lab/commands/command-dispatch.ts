@@ -7,6 +7,7 @@ import type { ParsedCommand } from '../language/command-ast.ts'
 import { isDataCommand } from '../language/command-classification.ts'
 import { executeAct } from './action-command.ts'
 import { executeAssertion } from './assertion-commands.ts'
+import { executeAwaitLog, executeAwaitTraffic } from './await-step-command.ts'
 import { executeChaos, executeLoad } from './chaos/chaos-load-commands.ts'
 import type { CommandScope } from './command-context.ts'
 import { type CommandOutcome, ok, refused } from './command-outcome.ts'
@@ -89,6 +90,10 @@ async function execute(lab: LabPort, scope: CommandScope, command: ParsedCommand
     case 'await':
     case 'speed':
       return executeTime(scope, command, (inner, signal) => lab.perform(inner, signal, scope))
+    case 'await-log':
+      return executeAwaitLog(scope, command)
+    case 'await-traffic':
+      return executeAwaitTraffic(scope, command)
     case 'step':
     case 'pending':
     case 'drop':

@@ -333,6 +333,12 @@ export type TimeCommand =
   /** A null `client` waits for all pending commands. */
   | { readonly name: 'await'; readonly client: string | null }
 
+/** Waits for a step of real servers. The fields avoid the names `nodes` and `link`, which stand for the first argument of a command. */
+export type AwaitStepCommand = { readonly word: 'await'; readonly withinMs: number } & (
+  | { readonly name: 'await-log'; readonly servers: SetExpr; readonly pattern: string }
+  | { readonly name: 'await-traffic'; readonly between: readonly [SetExpr, SetExpr]; readonly turns: number }
+)
+
 export type InspectionCommand =
   | { readonly name: 'status' | 'nodes' | 'links' | 'ops' | 'events' | 'metrics' | 'report' }
   | { readonly name: 'log'; readonly nodes: SetExpr }
@@ -436,6 +442,7 @@ export type CommandBody =
   | NetworkCommand
   | DisturbanceCommand
   | TimeCommand
+  | AwaitStepCommand
   | StepCommand
   | InspectionCommand
   | AssertionCommand

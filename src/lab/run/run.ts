@@ -67,6 +67,7 @@ import { isExcludedByDiskLoss, openRunComponents, type RunComponents, type RunCo
 import type { ActiveChaos, RunPort } from './run-interface.ts'
 import { FIRST_CLIENT, type RunOptions } from './run-options.ts'
 import { SplitWrites } from './split-writes.ts'
+import { StepOrigin } from './step-origin.ts'
 import { type TimedFault, UndoStack } from './undo-stack.ts'
 
 /** If the lab stalls for this long, it is competing for CPU and not merely busy, so the priority of the node processes is lowered. */
@@ -96,6 +97,7 @@ export class Run implements RunPort {
   /** The newest command that disturbs the cluster, from the moment at which it begins. */
   lastFault: string | null = null
   readonly changes = new ChangeLog()
+  readonly stepOrigin = new StepOrigin()
   readonly stalls = new StallLog()
   readonly faultPeriods = new FaultPeriods()
   readonly requests = new RequestLog()

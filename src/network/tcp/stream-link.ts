@@ -6,6 +6,7 @@ import { drawDelay } from '../link-model.ts'
 import { LinkStatistics } from '../link-statistics.ts'
 import { type LinkRules, OPEN_LINK } from '../types.ts'
 import type { SegmentTrace, SegmentType } from './segment-trace.ts'
+import type { TrafficTurns } from './traffic-turns.ts'
 
 /** Linux's shortest retransmission timeout (TCP_RTO_MIN). It doubles with each further loss of the same segment. */
 export const RETRANSMIT_MS = 200
@@ -23,6 +24,8 @@ export class StreamLink extends LinkStatistics {
   rateVersion = 0
   /** When each type of segment last passed; 0 if none has. */
   readonly lastPassedMs: Record<SegmentType, number> = { connect: 0, data: 0, close: 0, reset: 0 }
+  /** Set between two servers. Both directions share it. */
+  turns: TrafficTurns | undefined
   #busyUntilMs = 0
 
   constructor(from: EndpointId, to: EndpointId, seed: string, trace: SegmentTrace) {
@@ -85,7 +88,10 @@ export class StreamLink extends LinkStatistics {
   recordPassed(type: SegmentType, bytes: number, arrivedMs: number, nowMs: number): void {
     this.countPassed(bytes)
     this.lastPassedMs[type] = nowMs
-    if (type === 'data') this.delays.add(nowMs - arrivedMs)
+    if (type === 'data') {
+      this.delays.add(nowMs - arrivedMs)
+      this.turns?.noteData(this.from, nowMs)
+    }
     this.#trace.push(this, type, bytes, 'passed', arrivedMs, nowMs)
   }
 

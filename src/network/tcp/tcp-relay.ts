@@ -32,6 +32,7 @@ import type { ProcessOf } from './socket-owners.ts'
 import type { SocketAddress } from './socket-table.ts'
 import { endInOrder, reset } from './stream-direction.ts'
 import { StreamLink } from './stream-link.ts'
+import { TrafficTurns } from './traffic-turns.ts'
 import { findLostDatagrams } from './udp-sockets.ts'
 
 /** Stands for a caller that could not be identified. */
@@ -90,6 +91,8 @@ export class TcpRelay implements Network {
   readonly #roles = new Map<RelayListener, Role>()
   /** Keyed `from>to`. */
   readonly #links = new Map<string, StreamLink>()
+  /** Keyed `a|b`, with the two members in sorted order. */
+  readonly #turns = new Map<string, TrafficTurns>()
   readonly #connections = new Set<RelayedConnection>()
   readonly #unidentified = new Set<Socket>()
   /** Keeps overlapping calls of `apply` in order. */
@@ -232,6 +235,13 @@ export class TcpRelay implements Network {
     return last
   }
 
+  turnsBetween(a: EndpointId, b: EndpointId): TrafficTurns {
+    const pair = [a, b].sort().join('|')
+    const turns = this.#turns.get(pair) ?? new TrafficTurns()
+    this.#turns.set(pair, turns)
+    return turns
+  }
+
   /** Describes the callers' traffic with a member. An unidentified caller may be one of them. */
   usage(callers: readonly EndpointId[], member: EndpointId): Promise<LinkUsage> {
     const links = (name: (caller: EndpointId) => string): StreamLink[] =>
@@ -342,6 +352,7 @@ export class TcpRelay implements Network {
     const name = `${from}>${to}`
     const link = this.#links.get(name) ?? new StreamLink(from, to, this.#options.seed, this.#trace)
     this.#links.set(name, link)
+    if (this.#members.has(from) && this.#members.has(to)) link.turns ??= this.turnsBetween(from, to)
     return link
   }
 

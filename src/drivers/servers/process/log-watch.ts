@@ -1,6 +1,7 @@
 /** Reads the output of one incarnation of a server, for forbidden lines and for the reason of its crash. */
 import { stripVTControlCharacters } from 'node:util'
 import { type FatalLine, signatureOf } from '../../../protocol/fatal-line.ts'
+import { hasPattern } from '../../../util/line-pattern.ts'
 
 /** The reasons for a crash, the most telling first. Redis and Valkey write `is not true` for an assertion, and `Guru Meditation` for a panic. */
 const CRASH_REASONS = [
@@ -26,6 +27,7 @@ export interface LogWatchOptions {
   /** See `ServerSystem.fatalPatterns`. */
   readonly patterns: readonly string[] | undefined
   mask(text: string): string
+  onLine?(text: string): void
   onFatal(fatal: FatalLine, isUpdate: boolean): void
   onAlarming(line: string): void
 }
@@ -54,6 +56,7 @@ export class LogWatch {
     const lines = texts.map((text) => ({ text: stripVTControlCharacters(text).trimEnd(), atMs }))
     for (const line of lines) this.#lines.push(line)
     for (const line of lines) this.#judge(line)
+    for (const { text } of lines) this.#options.onLine?.(text)
   }
 
   /** Call when the output has ended. */
@@ -72,7 +75,7 @@ export class LogWatch {
   #judge(line: Line): void {
     const { patterns, onFatal, onAlarming } = this.#options
     if (patterns?.length === 0 && ALARMING.test(line.text)) onAlarming(line.text)
-    if (this.#signatures.size >= MAX_FINDINGS || !patterns?.some((pattern) => matches(line.text, pattern))) return
+    if (this.#signatures.size >= MAX_FINDINGS || !patterns?.some((pattern) => hasPattern(line.text, pattern))) return
     const signature = signatureOf(line.text)
     if (this.#signatures.has(signature)) return
     this.#signatures.add(signature)
@@ -95,14 +98,4 @@ export class LogWatch {
     const line = mask(fatal.text).trim()
     return { line, signature: signatureOf(line), excerpt: mask(quoted.join('\n')) }
   }
-}
-
-function matches(line: string, pattern: string): boolean {
-  let from = 0
-  for (const part of pattern.split('*')) {
-    const at = line.indexOf(part, from)
-    if (at === -1) return false
-    from = at + part.length
-  }
-  return true
 }

@@ -3,6 +3,7 @@
 import type { Mode } from '../../../protocol/mode.ts'
 import { ACT_REFUSAL, actionCommands } from './action-syntax.ts'
 import { assertionCommands } from './assertion-syntax.ts'
+import { withStepAwaits } from './await-step-syntax.ts'
 import { disturbanceCommands, withModeLoadMix } from './clock-disk-chaos-load-syntax.ts'
 import type { CommandDefinition } from './command-definition.ts'
 import { dataCommands, withDataOptions, withOwnTimeout } from './data-syntax.ts'
@@ -83,7 +84,7 @@ function adaptCommands(mode: Mode): CommandDefinition[] {
   const isOffered = (name: string): boolean => !OPERATIONS.has(name) || has(name)
   const common = COMMANDS.filter(({ name }) => isOffered(name)).map((command) => {
     if (DATA_COMMAND_NAMES.has(command.name)) return withAlias(withOwnTimeout(withDataOptions(command, mode), mode), mode)
-    return command.name === 'load' ? withModeLoadMix(command, mode) : withModeMembership(command, mode)
+    return command.name === 'load' ? withModeLoadMix(command, mode) : withStepAwaits(withModeMembership(command, mode), mode)
   })
   const commands = [
     ...withoutRefusedFaults([...common, ...tcpCommands], mode)

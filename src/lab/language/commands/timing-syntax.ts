@@ -5,6 +5,7 @@ import { parseCount, parseDuration } from '../../../util/units.ts'
 import type { CommandBody } from '../command-ast.ts'
 import type { ArgumentCursor } from '../parser/argument-cursor.ts'
 import { reject, rejectIfDurationTooLong } from '../parser/parse-errors.ts'
+import { STEP_SOURCES } from './await-step-syntax.ts'
 import { type CommandDefinition, inGroup, type NestedParser } from './command-definition.ts'
 import type { ArgSpec } from './command-spec.ts'
 
@@ -60,7 +61,7 @@ export const timeCommands: readonly CommandDefinition[] = inGroup('time', [
     help: 'waits until the pending operations of one client, or of all clients, are answered',
     examples: ['await c2', 'await all'],
     args: [{ kind: 'client', choices: ['all'] }],
-    parse: (cursor) => ({ name: 'await', client: cursor.takeWord('all') ? null : cursor.client() }),
+    parse: parseAwait,
   },
   {
     name: 'speed',
@@ -157,4 +158,11 @@ function parseEvery(_: ArgumentCursor, inner: NestedParser): CommandBody {
   if (times === null || times < 1 || times > MAX_TIMES)
     reject(`times= must be a number from 1 to ${MAX_TIMES}, not "${given.value}"`, given.valueStart + 1)
   return { name: 'every', ms, times, command }
+}
+
+function parseAwait(cursor: ArgumentCursor): CommandBody {
+  const { column } = cursor
+  const source = STEP_SOURCES.find((word) => cursor.takeWord(word))
+  if (source !== undefined) reject(`"await ${source}" needs real servers, as in etcd mode or with a service file`, column)
+  return { name: 'await', client: cursor.takeWord('all') ? null : cursor.client() }
 }
