@@ -9,6 +9,9 @@ export const INVARIANTS_CHECK = 'invariants'
 /** The name of the check that runs the checker of a Maelstrom workload. */
 export const WORKLOAD_CHECK = 'workload'
 
+/** The name of the check that runs a service's actions again after the faults. It runs only on request. */
+export const ACTIONS_RECOVER = 'actions-recover'
+
 /** A request for a client to perform: the operation's name (`f`), its key and its value. */
 export type ModeRequest = Pick<Operation, 'f' | 'key' | 'value' | 'via' | 'options'>
 

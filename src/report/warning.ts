@@ -26,6 +26,7 @@ export type WarningCode =
   | 'unmeasured-wait'
   | 'omitted-latency'
   | 'action-never-succeeded'
+  | 'action-rarely-succeeded'
 
 export interface LabWarning {
   readonly code: WarningCode

@@ -9,7 +9,7 @@ import { optionsFromSettings } from '../run/options-from-settings.ts'
 import { actionPart, membershipPart, operatorSeconds } from './operator-parts.ts'
 import { hasExternalNodes, hasLoad, type Round, type RoundSpec, roundOf } from './round.ts'
 import { crashPart, damagePart, firstPart, inTurnPart, secondPart } from './round-parts.ts'
-import { recoverySeconds } from './round-recovery.ts'
+import { actionRecoveryCommands, actionRecoverySeconds, recoverySeconds } from './round-recovery.ts'
 import { commandsWithoutLoad } from './round-without-load.ts'
 import { extraFaultPart, longFaultParts, missingLongFaultPart, slowEpisodesPart, timedSeconds } from './timed-parts.ts'
 
@@ -23,6 +23,8 @@ const PARTS = [
   extraFaultPart,
   membershipPart,
   crashPart,
+  // A node with damaged files need not do what it did before.
+  actionRecoveryCommands,
   damagePart,
   missingLongFaultPart,
 ]
@@ -52,7 +54,7 @@ export function roundLab(spec: RoundSpec): string {
     ...Object.fromEntries(given.map(({ name, value }) => [name, value])),
     ...(bug !== 'none' && { 'excuse-bug': 'false' }),
     ...(checks.length > 0 && { checks: checks.join(', ') }),
-    limit: `${limitSeconds}s`,
+    limit: `${limitSeconds + actionRecoverySeconds(round)}s`,
   }
   const commands = hasLoad(mode) ? PARTS.flatMap((part) => part(round)) : commandsWithoutLoad(round)
   const header = stringify(front, { schema: 'failsafe', lineWidth: 0 })

@@ -1,6 +1,9 @@
 /** What a round of `splitbrain chaos` demands of the system after its faults. */
 import type { Mode } from '../../protocol/mode.ts'
+import type { ActionTraits } from '../../protocol/mode-capabilities.ts'
+import { ACTIONS_RECOVER } from '../../protocol/mode-checks.ts'
 import { isOwnOperation } from '../../protocol/mode-commands.ts'
+import { actionRecoveryMs, REFUSALS } from '../expect/checks/action-trial.ts'
 import { LAB_PREFIX, modeSubjectOf } from '../language/parser/expectation-parser.ts'
 import type { Round } from './round.ts'
 
@@ -33,6 +36,21 @@ export function recoveryCommands(round: Round, leastSeconds = RECOVERY_SECONDS):
     ...(answers === 'unstated' ? [unstated] : []),
     `expect ${acked} >= ${MIN_ANSWERED} within ${2 * seconds}s`,
   ]
+}
+
+/** Returns the commands that demand that the round's actions still work. No fault may be in force. */
+export function actionRecoveryCommands(round: Round): string[] {
+  return recoveringActions(round).length === 0 ? [] : [`check ${ACTIONS_RECOVER}`]
+}
+
+/** Returns how long those commands may wait for a stuck action. */
+export function actionRecoverySeconds(round: Round): number {
+  const timesMs = recoveringActions(round).map((traits) => actionRecoveryMs(traits, round.choices.failoverMs ?? 0))
+  return Math.ceil((REFUSALS * Math.max(0, ...timesMs)) / 1000)
+}
+
+function recoveringActions({ mode, actions }: Round): ActionTraits[] {
+  return actions.flatMap((name) => mode.faults?.actionTraits?.[name] ?? []).filter((traits) => traits.mustRecover)
 }
 
 export function recoverySeconds({ seconds, choices: { failoverMs = 0 } }: Round): number {

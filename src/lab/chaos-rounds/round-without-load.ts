@@ -4,7 +4,7 @@ import { formatDuration } from '../../util/units.ts'
 import type { Round } from './round.ts'
 import { firstFaultCommand, secondFaultCommands } from './round-faults.ts'
 import { crashKinds, SECOND_PART_SHARE, strikeCommands, turnCommands } from './round-parts.ts'
-import { labSubject } from './round-recovery.ts'
+import { actionRecoveryCommands, labSubject } from './round-recovery.ts'
 import { longFaults, missingLongFaultPart } from './timed-parts.ts'
 
 /** No request shows when the system has formed or recovered, so it gets this many failovers for that. */
@@ -35,6 +35,7 @@ export function commandsWithoutLoad(round: Round): string[] {
       'chaos stop',
       settle,
     ]),
+    ...actionRecoveryCommands(round),
     ...missingLongFaultPart(round),
   ]
 }

@@ -24,12 +24,36 @@ export async function executeAct(scope: CommandScope, { action, nodes, other, nu
   return runAction(run, { name: action, node, other: second, number: number ?? numberOfSeed(run) }, signal, key)
 }
 
-/** Without `key`, the command gets one that the clients are busy with. */
-export async function runAction(run: Run, request: ActionRequest, signal: AbortSignal, key: string | null = null): Promise<CommandOutcome> {
+/** Without `given`, the command gets a key that the clients are busy with. */
+export async function runAction(
+  run: Run,
+  request: ActionRequest,
+  signal: AbortSignal,
+  given: string | null = null,
+): Promise<CommandOutcome> {
+  const key = given ?? busyKey(run.history.events(), request.number)
+  const beginNs = run.clock.nowNs()
+  const isAtLeader = leadersOf(run).includes(request.node)
+  const outcome = await runCommand(run, request, key, signal)
+  const endNs = run.clock.nowNs()
+  run.actions.runs.push({
+    ...request,
+    key: run.mode.faults?.actionTraits?.[request.name]?.takesKey === true ? key : null,
+    status: outcome.status === 'ok' ? 'ok' : outcome.status === 'unknown' ? 'timeout' : 'fail',
+    answer: outcome.text ?? '',
+    beginMs: beginNs / 1e6,
+    endMs: endNs / 1e6,
+    isCalm: run.faultPeriods.between(beginNs, endNs).length === 0,
+    isAtLeader,
+  })
+  return outcome
+}
+
+async function runCommand(run: Run, request: ActionRequest, key: string, signal: AbortSignal): Promise<CommandOutcome> {
   const operator = operatorOf(run)
   const leader = operator.needsLeader(request) ? await findLeader(run, request.number) : null
   if (leader === undefined) return fail('no-leader', `"${request.name}" names the leader, and no leader is known now`)
-  const exit = await operator.run({ ...request, key: key ?? busyKey(run.history.events(), request.number), leader }, signal)
+  const exit = await operator.run({ ...request, key, leader }, signal)
   const output = exit.output.trim().slice(-MAX_OUTPUT_CHARACTERS)
   if (exit.code === 0) return output === '' ? ok() : value(output)
   const said = output === '' ? '' : `: ${output.replace(/\s+/g, ' ')}`

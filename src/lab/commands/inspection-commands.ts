@@ -12,6 +12,7 @@ import { compareIds, PROBE } from '../../protocol/endpoint-ids.ts'
 import { helperKindOf } from '../../protocol/helper-process-kinds.ts'
 import { type DisplayLabels, leaderLabelsOf } from '../../protocol/leader-labels.ts'
 import type { ClusterSummary } from '../../protocol/mode.ts'
+import { ACTIONS_RECOVER } from '../../protocol/mode-checks.ts'
 import { VIRTUAL_TIME_NOTE } from '../../report/formats/simulation-phrases.ts'
 import { showValue } from '../../util/quoted-text.ts'
 import { isObject } from '../../util/schema.ts'
@@ -19,6 +20,7 @@ import { type TextTableRow, tableLines } from '../../util/text-table.ts'
 import { wrapLine } from '../../util/text-width.ts'
 import { shortfallSince } from '../exercised/load-shortfall.ts'
 import { warnIfChecksStale } from '../exercised/stale-evidence.ts'
+import { checkActionRecovery } from '../expect/checks/action-recovery.ts'
 import { checksInUse } from '../expect/checks/check-runner.ts'
 import { runChecks } from '../expect/checks/check-sequence.ts'
 import { liveChecksInUse } from '../expect/checks/mode-checks.ts'
@@ -234,7 +236,7 @@ async function check(scope: CommandScope, name: string | null): Promise<CommandO
   const { run } = scope
   const names = name === null ? await checksOfPlainCheck(run) : [name]
   if (names.length === 0) throw new Refusal(`${run.mode.name} mode has no checks`)
-  const verdicts = await runChecks(run, names)
+  const verdicts = name === ACTIONS_RECOVER ? [{ name, verdict: await checkActionRecovery(scope) }] : await runChecks(run, names)
   warnIfChecksStale(
     scope,
     verdicts.map(({ name: each, verdict }) => ({ name: each, ...verdict })),

@@ -36,6 +36,7 @@ import { membershipCommands } from '../language/commands/membership-syntax.ts'
 import { DataCopy, earlierHistoryPath } from '../resume/data-copy.ts'
 import { reportInitialLogs } from '../resume/initial-logs.ts'
 import { resumeRun } from '../resume/resume-run.ts'
+import { ActionLog } from './action-log.ts'
 import { describeActiveFaults } from './active-faults.ts'
 import { AppSupervisor } from './app-supervisor.ts'
 import { ApplicationLinks } from './application-links.ts'
@@ -101,6 +102,7 @@ export class Run implements RunPort {
   readonly stalls = new StallLog()
   readonly faultPeriods = new FaultPeriods()
   readonly requests = new RequestLog()
+  readonly actions = new ActionLog()
   /** Nodes whose disks the lab damaged, with the cause. Such a node is expected to halt. */
   readonly damaged = new Map<EndpointId, string>()
   readonly checked = new Map<string, TimedVerdict>()

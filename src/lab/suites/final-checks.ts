@@ -1,12 +1,13 @@
 /** The checks at the end of a lab: recovery from all faults, checks of node state, history checkers, and the `always` rules. */
 
 import { hasAcknowledgedOperation } from '../../history/final-reads.ts'
-import { INVARIANTS_CHECK } from '../../protocol/mode-checks.ts'
+import { ACTIONS_RECOVER, INVARIANTS_CHECK } from '../../protocol/mode-checks.ts'
 import type { CheckResult } from '../../report/result.ts'
 import type { RunClock } from '../../util/io/run-clock.ts'
 import { endOpenTransactions } from '../commands/transactions/open-transactions.ts'
 import { warnIfChecksStale } from '../exercised/stale-evidence.ts'
 import { alwaysResultToCheck } from '../expect/always-monitor.ts'
+import { checkActionRecovery } from '../expect/checks/action-recovery.ts'
 import { checksInUse, hasHttpWrites, hasNoRequest } from '../expect/checks/check-runner.ts'
 import { findModeCheck, liveChecksInUse } from '../expect/checks/mode-checks.ts'
 import { checkTermination } from '../expect/checks/recovery-liveness-check.ts'
@@ -64,7 +65,7 @@ export async function runFinalChecks(
     // A short lab may end before the first periodic snapshot, without which the invariants would not count as in use.
     if (run.mode.checks.includes(INVARIANTS_CHECK)) await run.sceneTracker.pollInvariants()
     const names = [...live.map((spec) => spec.name), ...checksInUse(run)]
-    names.push(...addedChecks.filter((name) => !names.includes(name)))
+    names.push(...addedChecks.filter((name) => !names.includes(name) && name !== ACTIONS_RECOVER))
     for (const name of withStallCheck(run, names)) {
       onCheck(name, names.includes(name) ? 1 + names.indexOf(name) : names.length, 1 + names.length)
       await runWithTimeout(name, async () => {
@@ -86,6 +87,7 @@ export async function runFinalChecks(
     warnIfChecksStale(lab, results)
     if (lab.exercised.chaos !== undefined && termination?.verdict === 'valid' && !hasExcusedBug)
       await runWithTimeout(RECOVERS_CHECK, () => checkStuckKeys(run))
+    if (!signal.aborted) results.push(...(await actionRecoveryResults(lab, addedChecks, signal)))
   }
   await runWithTimeout('always', async () => (await lab.always.finish({ patient: true })).map(alwaysResultToCheck))
   await lab.session.warnOfUntested(run)
@@ -94,6 +96,15 @@ export async function runFinalChecks(
   // The report needs the messages of the lab's last operations, which no periodic sample has yet.
   if (!signal.aborted) await run.sceneTracker.catchUp()
   return results
+}
+
+/** The check has its own time limits. A violation that the command `check` has found stands, and is not awaited a second time. */
+async function actionRecoveryResults({ run, session }: Lab, addedChecks: readonly string[], signal: AbortSignal): Promise<CheckResult[]> {
+  const earlier = run.checked.get(ACTIONS_RECOVER)?.verdict
+  if (earlier?.verdict === 'invalid') return [{ name: ACTIONS_RECOVER, ...earlier, passed: false }]
+  if (!addedChecks.includes(ACTIONS_RECOVER)) return []
+  const verdict = await checkActionRecovery({ run, session, signal })
+  return [{ name: ACTIONS_RECOVER, ...verdict, passed: verdict.verdict === 'valid' }]
 }
 
 /** Whether the check judges rules that a user has written for the states of their protocol. */

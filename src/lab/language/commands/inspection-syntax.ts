@@ -1,6 +1,7 @@
 /** Syntax and help of the read-only commands, such as `status`, `log`, `peek` and `check`. */
 
 import { checkNameOf } from '../../../models/transactions.ts'
+import { ACTIONS_RECOVER } from '../../../protocol/mode-checks.ts'
 import { withOfferedChecks } from '../offered-subjects.ts'
 import { checkNames, liveCheckNames, otherModeHint } from '../parse-context.ts'
 import type { ArgumentCursor } from '../parser/argument-cursor.ts'
@@ -99,6 +100,11 @@ function parseCheckName(cursor: ArgumentCursor): string {
   const name = cursor.word('a check')
   const names = checkNames(cursor.context)
   if (names.includes(name)) return name
+  // This check runs actions, so it is no claim of `expect`, which may be evaluated again and again.
+  if (name === ACTIONS_RECOVER)
+    return (cursor.context.mode.faults?.actions ?? []).length > 0
+      ? name
+      : reject(`${name} needs a service file with the key "actions"`, column)
   if (names.includes(checkNameOf(name))) return checkNameOf(name)
   rejectIfUnavailable(
     otherModeHint(cursor.context, name, (mode) => liveCheckNames(mode).includes(name)),

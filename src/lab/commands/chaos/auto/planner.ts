@@ -38,6 +38,7 @@ export async function injectAutoFaults(runner: ChaosRunner, seed: string, option
   if (options.actions === undefined) return playEpisodes(runner, seed, options, null)
   // An action may end before the first episode, and counts only after this.
   announce(runner.run, limitsOf(runner.run, options), options)
+  runner.run.actions.failoverMs = Math.max(runner.run.actions.failoverMs, options.failoverMs ?? 0)
   const actions = new ActionSchedule(runner, options.actions)
   await Promise.all([playEpisodes(runner, seed, options, actions), actions.play(seededRandom(`${seed}/actions`))])
 }
