@@ -6,6 +6,7 @@ import { joinOmitted, type OmittedRounds } from './omitted-rounds.ts'
 import { isChaosCoverage, isSavedResult, isWarning, upgradeSuite } from './recording/saved-result-schema.ts'
 import type { RunResult, SuiteResult } from './result.ts'
 import { distinctWarnings } from './run-warnings.ts'
+import type { ShortLabCoverage } from './short-lab-coverage.ts'
 import type { Caveat } from './warning.ts'
 
 type StoredRun = RunResult & { readonly searches?: readonly SuiteResult[] }
@@ -29,6 +30,19 @@ const isRunResult = fields<StoredRun>({
       chaos: optional(isChaosCoverage),
       caveats: optional(list(fields<Caveat>({ name: text, notRuledOut: text }))),
     }),
+  ),
+  shortLabs: optional(
+    list(
+      fields<ShortLabCoverage>({
+        name: text,
+        actions: list(text),
+        steps: list(text),
+        combinations: number,
+        covered: number,
+        missed: number,
+        undecided: number,
+      }),
+    ),
   ),
   ms: number,
 })
@@ -54,6 +68,7 @@ export function joinRuns(runs: readonly [RunResult, ...RunResult[]], missing: re
   const unwritten = runs.flatMap((run) => run.unwritten ?? [])
   const warnings = distinctWarnings(runs.flatMap((run) => run.warnings ?? []))
   const omitted = runs.flatMap((run) => run.omitted ?? [])
+  const shortLabs = runs.flatMap((run) => run.shortLabs ?? [])
   // If only some parts were strict, the whole has no verdict exactly if one of those had none.
   const isStrict = runs.every(({ strict }) => strict) || runs.some(hasStrictWarning)
   return {
@@ -69,6 +84,7 @@ export function joinRuns(runs: readonly [RunResult, ...RunResult[]], missing: re
     // If parts of the split run are missing, record which are present, so that a later merge detects the gap too.
     ...(missing.length === 0 ? {} : { shards: [...new Set(runs.flatMap((run) => run.shards ?? []))], missing }),
     ...(omitted.length > 0 && { omitted: omitted.reduce(joinOmitted) }),
+    ...(shortLabs.length > 0 && { shortLabs }),
     ms: Math.max(...runs.map(({ ms }) => ms)),
   }
 }

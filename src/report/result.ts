@@ -10,6 +10,7 @@ import type { ResultFacts } from '../protocol/machine.ts'
 import type { HealthState } from '../protocol/mode.ts'
 import type { Exercised } from './exercised.ts'
 import type { OmittedRounds } from './omitted-rounds.ts'
+import type { ShortLabCoverage } from './short-lab-coverage.ts'
 import type { LabNote, LabWarning } from './warning.ts'
 
 export type CaseStatus = 'passed' | 'failed' | 'unknown' | 'skipped' | 'environment'
@@ -365,6 +366,8 @@ export interface RunResult {
   readonly missing?: readonly string[]
   /** The earlier rounds of `chaos --for` that passed, and that `suites` leaves out. Absent if there are none. */
   readonly omitted?: OmittedRounds
+  /** Present if `chaos` ran actions. Of the short labs themselves, `suites` has only those that failed. */
+  readonly shortLabs?: readonly ShortLabCoverage[]
   readonly ms: number
 }
 

@@ -23,6 +23,8 @@ export type WarningCode =
   | 'unknown-option'
   | 'unwatched-process'
   | 'undecided-seeds'
+  | 'undecided-short-labs'
+  | 'action-without-steps'
   | 'unmeasured-wait'
   | 'omitted-latency'
   | 'action-never-succeeded'

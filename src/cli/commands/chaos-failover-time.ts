@@ -6,6 +6,7 @@ import { estimatedSeconds } from '../../lab/chaos-rounds/round-lab.ts'
 import { measurementLoad } from '../../lab/chaos-rounds/round-load.ts'
 import { LONG_TURNS_MS, lacksLongFaults, longFaults } from '../../lab/chaos-rounds/timed-parts.ts'
 import { optionsFromSettings } from '../../lab/run/options-from-settings.ts'
+import type { RunOptions } from '../../lab/run/run-options.ts'
 import { EnvironmentFailure, NodeDidNotStart } from '../../util/io/environment-errors.ts'
 import { formatDuration } from '../../util/units.ts'
 import { type CliContext, fitToTerminal, printLines, withStopSignal } from '../context.ts'
@@ -43,16 +44,20 @@ export async function failoverTimeFor(
   return measuredMs ?? flags.failoverTime
 }
 
-async function measure(spec: RoundSpec, flags: ChaosFlags, print: Print, signal: AbortSignal): Promise<number | 'interrupted'> {
-  const { CLIENT_TIMEOUT_MS, MEASUREMENT_LIMIT_MS, measureFailover } = await import('../../lab/chaos-rounds/failover-measurement.ts')
-  const { json, junit, bin, folder = process.cwd(), patience } = flags
-  checkWritable([json, junit].filter((file) => file !== undefined))
+/** Returns the options of a cluster on which `chaos` finds something out before its labs. */
+export function ownClusterOptions(spec: RoundSpec, { bin, folder = process.cwd(), patience }: ChaosFlags): RunOptions {
   const settings = [
     ...spec.settings,
     { name: 'seed', value: String(spec.seed) },
     ...(bin === undefined ? [] : [{ name: 'bin', value: bin }]),
   ]
-  const options = { ...optionsFromSettings(spec.mode, settings), baseDir: folder, patience, attach: false }
+  return { ...optionsFromSettings(spec.mode, settings), baseDir: folder, patience, attach: false }
+}
+
+async function measure(spec: RoundSpec, flags: ChaosFlags, print: Print, signal: AbortSignal): Promise<number | 'interrupted'> {
+  const { CLIENT_TIMEOUT_MS, MEASUREMENT_LIMIT_MS, measureFailover } = await import('../../lab/chaos-rounds/failover-measurement.ts')
+  checkWritable([flags.json, flags.junit].filter((file) => file !== undefined))
+  const options = ownClusterOptions(spec, flags)
   const limit = formatDuration(MEASUREMENT_LIMIT_MS)
   print(`Measuring the failover time: one node is cut off until something reacts, for up to ${limit}.`)
   const load = measurementLoad(roundAsGiven(spec), CLIENT_TIMEOUT_MS)

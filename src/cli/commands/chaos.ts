@@ -3,8 +3,8 @@
 import { randomInt } from 'node:crypto'
 import { availableParallelism } from 'node:os'
 import { DEFAULT_ROUNDS } from '../../lab/chaos-rounds/default-rounds.ts'
-import { extraFaultMsOf, hunt } from '../../lab/chaos-rounds/hunt.ts'
-import { roundAsGiven } from '../../lab/chaos-rounds/round.ts'
+import { extraFaultMsOf, followedBy, hunt, mayGoOn } from '../../lab/chaos-rounds/hunt.ts'
+import { type RoundSpec, roundAsGiven } from '../../lab/chaos-rounds/round.ts'
 import { writeRounds } from '../../lab/chaos-rounds/round-files.ts'
 import type { SettingChange } from '../../lab/language/command-ast.ts'
 import { whyUnknownCheck } from '../../lab/language/lab-file/added-checks.ts'
@@ -25,6 +25,7 @@ import { type ChaosFlags, ROUND_FLAGS } from '../flags/chaos-flags.ts'
 import { readAssignment } from '../flags/configuration-flags.ts'
 import { modeFromFlag } from '../flags/mode-flag.ts'
 import { failoverTimeFor } from './chaos-failover-time.ts'
+import type { ShortLabBudget, ShortLabs } from './chaos-short-labs.ts'
 import { type RunCommandOptions, runCommand } from './run.ts'
 
 /** With `--for`, each job gets this many simulated rounds at a time, so that it seldom waits for the others. */
@@ -52,7 +53,9 @@ export async function chaosCommand(context: CliContext, flags: ChaosFlags): Prom
   const failoverTime = length === 0 ? undefined : await failoverTimeFor(context, spec, flags)
   if (failoverTime === 'interrupted') return exit.interrupted
   // With the time among its flags, the command that repeats a round does not measure again.
-  const roundFlags = { ...flags, ...(failoverTime !== undefined && { failoverTime }) }
+  // That command also leaves out the short labs.
+  const hasActions = (mode.faults?.actions ?? []).length > 0
+  const roundFlags = { ...flags, ...(failoverTime !== undefined && { failoverTime }), shortLabs: hasActions ? 0 : undefined }
   const flagsOfRound = (one: number): ChaosFlags => {
     if (flags.for === undefined || flags.extraFault !== undefined) return roundFlags
     return { ...roundFlags, extraFault: extraFaultMsOf(roundAsGiven({ ...spec, choices: choicesOf(roundFlags) }), one - first) }
@@ -64,12 +67,19 @@ export async function chaosCommand(context: CliContext, flags: ChaosFlags): Prom
     return writeRounds(specs, baseDir)
   }
   const files = writeBatch()
-  const runFurther: RunCommandOptions['runFurther'] = (run, runMore, signal) =>
-    hunt(run, {
-      isOver: () => signal.aborted || performance.now() >= endMs,
-      playNext: async () => (written < length ? runMore(writeBatch()) : null),
-      stopsAtViolation: keepGoing !== true,
-    })
+  const playAll: RunCommandOptions['playAll'] = async (player) => {
+    const stopsAtViolation = keepGoing !== true
+    const shortLabs = await shortLabsOf({ ...spec, choices: choicesOf(roundFlags) }, flags, { player, rounds: length, endMs })
+    let run = followedBy(player.empty, (await shortLabs?.playShare()) ?? player.empty)
+    if (mayGoOn(run.suites, stopsAtViolation)) run = followedBy(run, await player.play(files))
+    if (flags.for !== undefined)
+      run = await hunt(run, {
+        isOver: () => player.signal.aborted || performance.now() >= endMs,
+        playNext: async () => (written < length ? ((await shortLabs?.playShare()) ?? player.play(writeBatch())) : null),
+        stopsAtViolation,
+      })
+    return shortLabs?.withCoverage(run) ?? run
+  }
   const runSearch: RunCommandOptions['firstSuite'] = async (output, signal) => {
     const { runSearchSuite } = await import('../../lab/chaos-search/search-suite.ts')
     const { shard, patience, strict } = flags
@@ -82,7 +92,8 @@ export async function chaosCommand(context: CliContext, flags: ChaosFlags): Prom
     { ...runFlags, jobs: roundJobs, tag: [], repeat: 1 },
     {
       firstSuite: searches ? runSearch : undefined,
-      runFurther: flags.for === undefined ? undefined : runFurther,
+      playAll,
+      skipsPassedPages: flags.for !== undefined,
       recordsFailures: false,
       inOrder: true,
       stopsAtViolation: keepGoing !== true,
@@ -91,6 +102,12 @@ export async function chaosCommand(context: CliContext, flags: ChaosFlags): Prom
       testNameOf: (result) => `chaos.round-${Number(result.seed) - first + 1}`,
     },
   )
+}
+
+/** Resolves to null if the rounds have no actions, or the user wants no short labs. */
+async function shortLabsOf(spec: RoundSpec, flags: ChaosFlags, budget: ShortLabBudget): Promise<ShortLabs | null> {
+  if (flags.shortLabs === 0 || roundAsGiven(spec).actions.length === 0) return null
+  return new (await import('./chaos-short-labs.ts')).ShortLabs(spec, flags, budget)
 }
 
 function settingsOf(mode: Mode, { set = [], nodes, bin }: ChaosFlags): SettingChange[] {
@@ -125,7 +142,9 @@ function defaultRounds({ simulated }: ChaosFlags, searches: boolean): number {
   return searches ? DEFAULT_ROUNDS.realAfterSearch : DEFAULT_ROUNDS.real
 }
 
-function refuseUnfit(mode: Mode, { simulated, check = [] }: ChaosFlags): void {
+function refuseUnfit(mode: Mode, { simulated, check = [], shortLabs = 0 }: ChaosFlags): void {
+  if (shortLabs > 0 && (mode.faults?.actions ?? []).length === 0)
+    throw new UsageError('short labs need a service file with the key "actions". Leave out --short-labs')
   const whyReal = simulated === true ? whyNotSimulated(mode) : null
   if (whyReal !== null) throw new UsageError(`${whyReal}. Leave out --simulated`)
   // A protocol can fail without a load or a check: by an assertion, by an exception, or by not recovering.
@@ -172,6 +191,7 @@ function choiceFlags({
   failoverTime,
   extraFault,
   actions,
+  shortLabs,
 }: ChaosFlags): Record<string, string | number | undefined> {
   return {
     faults: faults?.join(','),
@@ -183,6 +203,7 @@ function choiceFlags({
     'failover-time': failoverTime === undefined ? undefined : formatDuration(failoverTime),
     'extra-fault': extraFault === undefined ? undefined : formatDuration(extraFault),
     actions: actions?.length === 0 ? NO_ACTIONS : actions?.join(','),
+    'short-labs': shortLabs,
   }
 }
 

@@ -40,10 +40,19 @@ export interface RunCommandOptions
   readonly reportsFindings?: true
   /** A suite that runs before the labs, and prints its own lines. With it, there may be no labs. */
   readonly firstSuite?: ((output: SuiteOutput, signal: AbortSignal) => Promise<SuiteResult>) | undefined
-  /** Runs further labs after those of `paths`, whose result it gets. Of all these labs, only one that does not pass gets a page. */
-  readonly runFurther?:
-    | ((run: RunResult, runMore: (paths: readonly string[]) => Promise<RunResult>, signal: AbortSignal) => Promise<RunResult>)
-    | undefined
+  /** Runs the labs of `paths`, with further ones before or after them. */
+  readonly playAll?: (player: LabPlayer) => Promise<RunResult>
+  /** Whether only a lab that does not pass gets a page. */
+  readonly skipsPassedPages?: boolean
+}
+
+export interface LabPlayer extends SuiteOutput {
+  readonly signal: AbortSignal
+  /** The result of a run without labs. */
+  readonly empty: RunResult
+  play(paths: readonly string[]): Promise<RunResult>
+  /** Runs a lab without any output. `show` then prints it, and gives it its page and report. */
+  playUnseen(paths: readonly string[], testName: string, signal: AbortSignal): Promise<{ readonly run: RunResult; show(): void }>
 }
 
 export interface SuiteOutput {
@@ -55,14 +64,15 @@ export async function runCommand(
   baseContext: CliContext,
   paths: readonly string[],
   flags: RunFlags,
-  { firstSuite, runFurther, reportsFindings, ...options }: RunCommandOptions = {},
+  { firstSuite, playAll, skipsPassedPages, reportsFindings, ...options }: RunCommandOptions = {},
 ): Promise<number> {
   const progress = new ProgressLine(baseContext, flags.json === '-' || flags.junit === '-')
   const { context } = progress
   const findings = reportsFindings && new FindingReports(context)
   const shrinkable: SuiteResult[] = []
   const onUnmasked = (result: SuiteResult): void => void (isShrinkable(result) && shrinkable.push(result))
-  const request = { ...(await toRequest(context, paths, flags)), ...options, onUnmasked }
+  const labRequest = { ...(await toRequest(context, paths, flags)), onUnmasked }
+  const request = { ...labRequest, ...options }
   const hasLabs = request.paths.length > 0
   if (!hasLabs && firstSuite === undefined) throw new UsageError("missing required argument 'paths'")
   // When a report goes to standard output, human-readable output goes to standard error.
@@ -80,19 +90,29 @@ export async function runCommand(
     if (event.type === 'suite-end' && flags.minimise !== true) printLines(humanOutput, minimiseHint(event.result, shrinkable))
     if (event.type === 'suite-start') progress.begin(suiteName(event), event.of)
     if (event.type !== 'suite-end') return
-    if (runFurther === undefined || exitOfSuite(event.result) !== exit.passed) pages?.add(event.result)
+    if (skipsPassedPages !== true || exitOfSuite(event.result) !== exit.passed) pages?.add(event.result)
     else pages?.skip(event.result)
     findings?.add(event.result)
   }
-  const runLabs = async (signal: AbortSignal): Promise<RunResult> => {
-    const runPaths = (some: readonly string[]): Promise<RunResult> => context.modules.runLabs({ ...request, paths: some }, onEvent, signal)
-    const run = await runPaths(request.paths)
-    return runFurther?.(run, runPaths, signal) ?? run
+  const output: SuiteOutput = { print, showProgress: (text) => progress.show(text) }
+  const playUnseen: LabPlayer['playUnseen'] = async (some, testName, signal) => {
+    const events: RunEvent[] = []
+    const { shard: _ofRounds, ...undivided } = labRequest
+    const plain = { ...undivided, paths: some, jobs: 1, strict: false, recordsFailures: false, testNameOf: () => testName }
+    const run = await context.modules.runLabs(plain, (event) => void events.push(event), signal)
+    const show = (): void => {
+      for (const event of events) onEvent(event)
+    }
+    return { run, show }
+  }
+  const runLabs = (signal: AbortSignal): Promise<RunResult> => {
+    const play = (some: readonly string[]): Promise<RunResult> => context.modules.runLabs({ ...request, paths: some }, onEvent, signal)
+    return playAll?.({ ...output, signal, empty: emptyRun(request), play, playUnseen }) ?? play(request.paths)
   }
   const runAll = async (signal: AbortSignal): Promise<RunResult> => {
     if (firstSuite === undefined) return runLabs(signal)
     const begun = emptyRun(request)
-    const first = await firstSuite({ print, showProgress: (text) => progress.show(text) }, signal)
+    const first = await firstSuite(output, signal)
     pages?.add(first)
     const labs = hasLabs && !signal.aborted ? await runLabs(signal) : begun
     // `report` and `replay` should open the failure, and not a lab that passed after it.

@@ -1,6 +1,6 @@
 /** Flags of `splitbrain chaos`. */
 import { Command, InvalidArgumentError } from 'commander'
-import { DEFAULT_ROUNDS } from '../../lab/chaos-rounds/default-rounds.ts'
+import { DEFAULT_ROUNDS, SHORT_LABS_PER_ROUND } from '../../lab/chaos-rounds/default-rounds.ts'
 import {
   FAILOVER_TIME_MS,
   FAULT_KINDS,
@@ -44,9 +44,11 @@ export const ROUND_FLAGS = [
   'failoverTime',
   'extraFault',
   'actions',
+  'shortLabs',
 ] as const
 
 const MAX_ROUNDS = 1000
+const MAX_SHORT_LABS = 10_000
 const HUNT_MS = { min: 1_000, max: 24 * 3_600_000 }
 
 export interface ChaosFlags extends Pick<RunFlags, (typeof OF_RUN)[number] | 'mode' | 'nodes' | 'set' | 'seed'> {
@@ -66,6 +68,7 @@ export interface ChaosFlags extends Pick<RunFlags, (typeof OF_RUN)[number] | 'mo
   readonly failoverTime?: number
   readonly extraFault?: number | undefined
   readonly actions?: readonly string[]
+  readonly shortLabs?: number | undefined
 }
 
 export function addChaosFlags(command: Command): void {
@@ -102,6 +105,11 @@ export function addChaosFlags(command: Command): void {
     )
     .option('--actions <names>', `run only these actions of the service file, or ${NO_ACTIONS}`, (text) =>
       text === NO_ACTIONS ? [] : text.split(',').map((name) => name.trim()),
+    )
+    .option(
+      '--short-labs <count>',
+      `play this many short labs, each with a fault at one step of an action; by default ${SHORT_LABS_PER_ROUND} for each round, or half of --for`,
+      integerParser(0, MAX_SHORT_LABS),
     )
     .option('--search', 'search in the simulator first, also with --rounds')
     .option('--no-search', 'play only the rounds')

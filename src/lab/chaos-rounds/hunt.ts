@@ -26,25 +26,35 @@ export function extraFaultMsOf({ holdMs, limits }: Round, index: number): number
 export interface HuntOptions {
   /** Whether the time is over. No round begins after that, but one that has begun runs to its end. */
   isOver(): boolean
-  /** Plays the next few rounds. Resolves to null if none is left. */
+  /** Plays the next few rounds or short labs. Resolves to null if none is left. */
   playNext(): Promise<RunResult | null>
   readonly stopsAtViolation: boolean
 }
 
-/** `run` is the result of the first batch. */
+/** `run` is the result so far. */
 export async function hunt(run: RunResult, { isOver, playNext, stopsAtViolation }: HuntOptions): Promise<RunResult> {
   let all = run
   while (!isOver() && mayGoOn(all.suites, stopsAtViolation)) {
     const next = await playNext()
     if (next === null) break
-    const unwritten = [...new Set([...(all.unwritten ?? []), ...(next.unwritten ?? [])])]
-    const joined = { ...all, suites: [...all.suites, ...next.suites], ms: all.ms + next.ms, ...(unwritten.length > 0 && { unwritten }) }
-    all = withoutEarlyPasses(joined)
+    all = withoutEarlyPasses(followedBy(all, next))
   }
   return all
 }
 
-function mayGoOn(suites: readonly SuiteResult[], stopsAtViolation: boolean): boolean {
+export function followedBy(run: RunResult, next: RunResult): RunResult {
+  const unwritten = [...new Set([...(run.unwritten ?? []), ...(next.unwritten ?? [])])]
+  return {
+    ...run,
+    ...next,
+    startedAt: run.startedAt,
+    suites: [...run.suites, ...next.suites],
+    ms: run.ms + next.ms,
+    ...(unwritten.length > 0 && { unwritten }),
+  }
+}
+
+export function mayGoOn(suites: readonly SuiteResult[], stopsAtViolation: boolean): boolean {
   // Every further round would lack the same program.
   if (suites.some(({ skipped }) => skipped !== undefined)) return false
   const codes = suites.map(exitOfSuite).filter((code) => code !== exit.passed)

@@ -13,13 +13,30 @@ import { roundLab } from './round-lab.ts'
 const MAX_EARLIER_ROUNDS = 1000
 const ROUND_FILE = /-\d+-[\da-f]{4}\.md$/
 
-/** Writes the lab of each round, and returns their paths. A name ends in a hash of the text, since a seed can have other settings too. */
+interface LabFile {
+  readonly name: string
+  readonly text: string
+}
+
+/** Writes the lab of each round, and returns their paths. */
 export function writeRounds(rounds: readonly RoundSpec[], baseDir: string): string[] {
-  const labs = rounds.map((round) => {
-    const text = roundLab(round)
-    const hash = createHash('sha256').update(text).digest('hex').slice(0, 4)
-    return { name: `${round.mode.name.replace(/\W/g, '-')}-${round.seed}-${hash}.md`, text }
-  })
+  return writeLabs(
+    rounds.map((round) => labFile(round.mode.name, round.seed, roundLab(round))),
+    baseDir,
+  )
+}
+
+export function writeShortLab({ mode, seed }: RoundSpec, text: string, baseDir: string): string[] {
+  return writeLabs([labFile(`${mode.name}-step`, seed, text)], baseDir)
+}
+
+/** A name ends in a hash of the text, since a seed can have other settings too. */
+function labFile(stem: string, seed: number, text: string): LabFile {
+  const hash = createHash('sha256').update(text).digest('hex').slice(0, 4)
+  return { name: `${stem.replace(/\W/g, '-')}-${seed}-${hash}.md`, text }
+}
+
+function writeLabs(labs: readonly LabFile[], baseDir: string): string[] {
   try {
     const folder = join(makeLabDataFolder(baseDir), 'chaos')
     mkdirSync(folder, { recursive: true })

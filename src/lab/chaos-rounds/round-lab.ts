@@ -38,8 +38,23 @@ const MAX_RECOVERIES = 14
 /** The faults of the other parts, in lengths of the first. */
 const SHORT_PARTS = 2
 
+export interface LabBody {
+  readonly title: string
+  readonly heading: string
+  readonly commands: readonly string[]
+}
+
 /** Throws UsageError if the user's settings or choices are invalid. */
 export function roundLab(spec: RoundSpec): string {
+  return generatedLab(spec, (round) => ({
+    title: `Chaos, seed ${spec.seed}`,
+    heading: `Faults${hasLoad(round.mode) ? ' under load' : ''}, then recovery`,
+    commands: hasLoad(round.mode) ? PARTS.flatMap((part) => part(round)) : commandsWithoutLoad(round),
+  }))
+}
+
+/** Returns a lab of one block, with the settings, the checks and the time limit of a round. */
+export function generatedLab(spec: RoundSpec, bodyOf: (round: Round) => LabBody): string {
   const random = seededRandom(`${spec.seed}/round`)
   const options = optionsFromSettings(spec.mode, withVariations(spec, random))
   const { mode, given, bug } = options
@@ -56,9 +71,9 @@ export function roundLab(spec: RoundSpec): string {
     ...(checks.length > 0 && { checks: checks.join(', ') }),
     limit: `${limitSeconds + actionRecoverySeconds(round)}s`,
   }
-  const commands = hasLoad(mode) ? PARTS.flatMap((part) => part(round)) : commandsWithoutLoad(round)
+  const { title, heading, commands } = bodyOf(round)
   const header = stringify(front, { schema: 'failsafe', lineWidth: 0 })
-  return `---\n${header}---\n# Chaos, seed ${spec.seed}\n\n## Faults${hasLoad(mode) ? ' under load' : ''}, then recovery\n\`\`\`lab\n> ${commands.join('\n> ')}\n\`\`\`\n`
+  return `---\n${header}---\n# ${title}\n\n## ${heading}\n\`\`\`lab\n> ${commands.join('\n> ')}\n\`\`\`\n`
 }
 
 /** Returns about how long a round takes if the system starts and recovers at once. */

@@ -38,6 +38,8 @@ const MAX_LONG_POSITIONS = 10
 /** A client of a node that does not answer gives up at most this often during a long fault, which bounds the writes of unknown outcome. */
 const MAX_TIMEOUTS_PER_FAULT = 20
 
+const SHORT_LAB_TIMEOUT_MS = 2_500
+
 /** The clients' timeouts, in failovers. */
 const TIMEOUTS = {
   /** A client with a short timeout gives up during a fault and sends more. One with a long timeout retries across the failover. */
@@ -126,6 +128,13 @@ export function lateLoad(round: Round, turn: number, ms: number): string {
 export function busyLateLoad(round: Round, turn: number): string {
   const position = LONG_FAULTS + turn * (round.choices.keys === undefined ? MAX_LONG_POSITIONS : 1)
   return loadCommand(round, { keys: KEYS.moved, position, mix: laterMix(round, MIXES.first) })
+}
+
+/** Returns the load of a short lab: a client for each node, on a few keys. A client must give up a request while a brief fault lasts. */
+export function shortLabLoad(round: Round): string {
+  const clients = Math.min(MAX_CLIENT_PROGRAMS, Math.max(KEYS.first, round.nodes))
+  const timeout = SHORT_LAB_TIMEOUT_MS / round.limits.failoverMs
+  return loadCommand(round, { keys: KEYS.first, position: 0, mix: laterMix(round, MIXES.first), clients, timeout })
 }
 
 /** Returns the load under which the failover time is measured. Its many keys reach every shard. */

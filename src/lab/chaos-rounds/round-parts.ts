@@ -167,7 +167,7 @@ export function strikeCommands(round: Round, options: string, faults: number, se
 }
 
 /** Returns how many requests must succeed in this time. A slow load or a short round needs fewer. */
-function servedWithin({ choices }: Round, seconds: number): number {
+export function servedWithin({ choices }: Round, seconds: number): number {
   const requests = seconds * (choices.rate === 0 ? Number.POSITIVE_INFINITY : (choices.rate ?? USUAL_RATE))
   return Math.min(MIN_SERVED, Math.ceil(MIN_SERVED_SHARE * requests))
 }

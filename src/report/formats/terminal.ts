@@ -14,6 +14,7 @@ import { runName } from '../run-name.ts'
 import { notesOfRun } from '../run-notes.ts'
 import { tablesOf } from '../run-tables.ts'
 import { warningsOfRun } from '../run-warnings.ts'
+import { shortLabLines } from '../short-lab-coverage.ts'
 import { significantStalls } from '../stalls.ts'
 import { adviceLines } from './diagnosis-phrases.ts'
 import {
@@ -233,6 +234,7 @@ export function formatVerdictTable(run: RunResult, isVerbose = false): readonly 
     '',
     ...searchCoverageLines(run.suites),
     ...chaosCoverageLines(run),
+    ...shortLabLines(run.shortLabs),
     ...searchFindingLines(run.suites),
     ...failedTimingLines(run),
     ...notesOfRun(run, isVerbose).map(noteLine),

@@ -1,0 +1,57 @@
+/** Lists the faults that a short lab can inject at a step: one or two, at the nodes of its actions. */
+import type { FaultKind } from '../../protocol/mode-chaos.ts'
+import { formatDuration } from '../../util/units.ts'
+import { allows, type Round } from '../chaos-rounds/round.ts'
+
+/** A restarted server may refuse requests for a while, as a primary of Redis Cluster does for 2 s. The clients must get to use it. */
+const BRIEF_MS = 4_000
+
+/** How much later than others a fault is tried, on average. Rounds cut and pause nodes far more often than they restart one. */
+const COST = { crash: 1, other: 2, long: 5 }
+
+export interface StepFault {
+  readonly parts: readonly FaultPart[]
+  /** How long the lab waits before it repairs. */
+  readonly holdMs: number
+  readonly label: string
+  readonly cost: number
+}
+
+/** The first lab of each action has no fault, since slow links or an overlap may be enough. */
+export const NO_FAULT: StepFault = { parts: [], holdMs: BRIEF_MS, label: 'no fault', cost: 0 }
+
+export interface FaultPart {
+  readonly kind: FaultKind
+  readonly command: string
+  readonly startsNodes?: true
+}
+
+const restart = (nodes: string): FaultPart => ({ kind: 'kill', command: `restart ${nodes}`, startsNodes: true })
+const kill = (node: string): FaultPart => ({ kind: 'kill', command: `kill ${node}` })
+const powerCut = (node: string): FaultPart => ({ kind: 'powercut', command: `powercut ${node}` })
+const pause = (node: string): FaultPart => ({ kind: 'sleep', command: `sleep ${node}` })
+/** The clients still reach both sides of these two. */
+const cutOff = (node: string): FaultPart => ({ kind: 'partition', command: `cut ${node} | rest` })
+const disconnect = (node: string): FaultPart => ({ kind: 'disconnect', command: `disconnect ${node} | rest` })
+
+export function stepFaultsOf(round: Round, nodes: readonly string[]): StepFault[] {
+  const { holdMs: longMs = 0 } = round
+  const faultOf = (parts: readonly FaultPart[], cost: number, holdMs = BRIEF_MS): StepFault[] => {
+    const label = `${parts.map(({ command }) => command).join(', ')}${holdMs === BRIEF_MS ? '' : ` for ${formatDuration(holdMs)}`}`
+    return parts.every(({ kind }) => allows(round, kind)) ? [{ parts, holdMs, label, cost }] : []
+  }
+  const single = nodes.flatMap((node) => [
+    ...faultOf([restart(node)], COST.crash),
+    ...faultOf([powerCut(node), { ...restart(node), kind: 'powercut' }], COST.crash),
+    ...[kill, cutOff, pause, disconnect].flatMap((part) => faultOf([part(node)], COST.other)),
+    ...(longMs > BRIEF_MS ? [cutOff, pause].flatMap((part) => faultOf([part(node)], COST.long, longMs)) : []),
+  ])
+  // One node restarts, and cannot learn from the other what has happened.
+  const double = nodes.flatMap((silent, at) => [
+    ...nodes.flatMap((node) =>
+      node === silent ? [] : [cutOff, pause].flatMap((part) => faultOf([part(silent), restart(node)], COST.crash)),
+    ),
+    ...nodes.slice(at + 1).flatMap((node) => faultOf([restart(`${silent} ${node}`)], COST.other)),
+  ])
+  return [...single, ...double]
+}
