@@ -60,6 +60,8 @@ export interface AutoFaultOptions {
 export const NO_ACTIONS = 'none'
 /** The largest `{number}` of an action. */
 export const MAX_ACTION_NUMBER = 999_999
+/** The largest `turns=` of `await traffic`. The relay keeps that many turns for each pair of servers. */
+export const MAX_AWAITED_TURNS = 1_000
 
 /** What flags or a service file can choose of the rounds of `splitbrain chaos`. Each value holds for all parts of a round. */
 export interface RoundChoices {

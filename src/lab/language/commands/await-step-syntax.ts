@@ -1,6 +1,6 @@
 /** Syntax and help of `await log` and `await traffic`, which only modes with real servers have. */
-import { MAX_TURNS } from '../../../network/tcp/traffic-turns.ts'
 import type { Mode } from '../../../protocol/mode.ts'
+import { MAX_AWAITED_TURNS } from '../../../protocol/mode-chaos.ts'
 import type { AwaitStepCommand } from '../command-ast.ts'
 import type { ArgumentCursor } from '../parser/argument-cursor.ts'
 import { reject } from '../parser/parse-errors.ts'
@@ -24,7 +24,13 @@ export function withStepAwaits(command: CommandDefinition, { faults }: Mode): Co
     ],
     options: [
       { name: 'within', kind: 'duration', min: 1, max: MAX_WITHIN_MS, help: 'the command fails after this time; 30s by default' },
-      { name: 'turns', kind: 'count', min: 1, max: MAX_TURNS, help: 'how many turns to wait for, from the start of the last action' },
+      {
+        name: 'turns',
+        kind: 'count',
+        min: 1,
+        max: MAX_AWAITED_TURNS,
+        help: 'how many turns to wait for, from the start of the last action',
+      },
     ],
     parse(cursor, inner) {
       if (cursor.takeWord('log')) return parseLog(cursor)
