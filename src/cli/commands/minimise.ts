@@ -160,6 +160,8 @@ function shrinkWithProgress(baseContext: CliContext, request: MinimiseRequest, r
       run: labRunner(context, scratch, request, recording),
       limitMs,
       jobs: JOBS,
+      baseDir: scratch,
+      onOutlook: (text) => printLine(context.stdout, text),
       signal,
       onProgress: ({ label, replays, commands }) =>
         void progress.show(`${plural(replays, 'replay')}${commands === null ? '' : `, ${plural(commands, 'command')}`}: ${label}`),

@@ -1,6 +1,7 @@
 /** Shrinks the failure of a recorded run to a short lab, and tries that lab. `search/strategy.ts` has the method. */
 import { isMachineMode } from '../../protocol/machine-mode.ts'
 import { LinkedAbortSignal } from '../../util/io/linked-abort-signal.ts'
+import { poorOutlookOf } from './outlook.ts'
 import type { Recording } from './recording/recording.ts'
 import { type LabRunner, Replayer, type ReplayTally } from './replayer.ts'
 import { Strategy } from './search/strategy.ts'
@@ -16,7 +17,11 @@ export interface MinimiseOptions {
   readonly limitMs: number
   /** How many simulated replays run at once. */
   readonly jobs: number
+  /** The folder in which `run` keeps its run folders. */
+  readonly baseDir: string
   readonly signal: AbortSignal
+  /** Receives a sentence as soon as it is clear that the result will be poor. */
+  onOutlook(text: string): void
   /** `commands` is the length of the best lab so far; null if the failure has not come back yet. */
   onProgress(progress: { readonly label: string; readonly replays: number; readonly commands: number | null }): void
 }
@@ -29,7 +34,8 @@ export interface Minimised {
   readonly stoppedBy: 'time-limit' | 'interrupt' | 'start-failure' | null
 }
 
-export async function minimise({ recording, run, limitMs, jobs, signal, onProgress }: MinimiseOptions): Promise<Minimised> {
+export async function minimise(options: MinimiseOptions): Promise<Minimised> {
+  const { recording, run, limitMs, jobs, baseDir, signal, onProgress, onOutlook } = options
   let label = ''
   const show = (newLabel = label): void => {
     label = newLabel
@@ -45,8 +51,14 @@ export async function minimise({ recording, run, limitMs, jobs, signal, onProgre
     recording,
     replayer,
     jobs: isMachineMode(recording.mode) ? jobs : Math.min(jobs, MAX_REAL_JOBS),
+    limitMs,
+    baseDir,
     signal: searching.signal,
     onProgress: show,
+    onReplayed(failing) {
+      const outlook = poorOutlookOf(failing, endMs - performance.now() - reservedMs(strategy, limitMs))
+      if (outlook !== null) onOutlook(outlook)
+    },
   })
   const endMs = performance.now() + limitMs
   const deadlines = setInterval(() => {

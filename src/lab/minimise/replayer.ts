@@ -76,6 +76,11 @@ export class Replayer {
     return { conditions, result, violation }
   }
 
+  /** Runs a lab that is no script once, on real processes. */
+  play(text: string, signal: AbortSignal): Promise<SuiteResult | null> {
+    return this.#runOnce(text, null, signal)
+  }
+
   async #resultOf(text: string, { isSimulated, timing }: Conditions, signal: AbortSignal): Promise<SuiteResult | null> {
     const key = JSON.stringify([isSimulated, timing, text])
     if (!this.#results.has(key) && !signal.aborted) this.#results.set(key, this.#runOnce(text, isSimulated ? timing : null, signal))

@@ -8,8 +8,8 @@ import { type ActiveFault, changesMembership, faultsLeft, isLasting, stopsProces
 export interface RecordedStep {
   /** Unique in a run. */
   readonly id: number
-  /** An `action` is any other command that changes something, such as `promote` or `set`. */
-  readonly role: 'request' | 'fault' | 'repair' | 'action' | 'load'
+  /** An `action` is any other command that changes something, such as `promote` or `set`. A `wait` is one for a step of the servers. */
+  readonly role: 'request' | 'fault' | 'repair' | 'action' | 'load' | 'wait'
   readonly command: CommandParts
   readonly beginMs: number
   readonly endMs: number
@@ -120,18 +120,21 @@ export function changeStep(script: Script, changed: Step, change: Partial<Step>)
   return mapSteps(script, (step) => (step === changed ? change : {}))
 }
 
+/** Whether the time of a removed step becomes a pause, so that the other steps keep their times, or makes the script shorter. */
+export type RemovedTime = 'kept' | 'saved'
+
 /**
- * Removes these steps, and keeps the times of the others. A repair goes only with its last fault. So the faults in force at any moment are
+ * Removes these steps. A repair goes only with its last fault. So the faults in force at any moment are
  * among those that were in force together in the original.
  */
-export function without(script: Script, removed: readonly Step[]): Script {
+export function without(script: Script, removed: readonly Step[], time: RemovedTime = 'kept'): Script {
   const faults = stepsWithRole(script, 'fault').filter((fault) => !removed.includes(fault))
   const steps: Step[] = []
   let freedMs = 0
   for (const step of script.steps) {
     const kept = removed.includes(step) ? null : restrictedTo(faults, step)
     if (kept === null) {
-      freedMs += step.pauseMs + blockingMs(step)
+      if (time === 'kept') freedMs += step.pauseMs + blockingMs(step)
       continue
     }
     // Nothing happens before the first step.

@@ -44,7 +44,8 @@ export function labText(script: Script, recording: Recording, { check = 'replay'
   return `---\n${header}---\n# Regression test: ${check}\n\n\`\`\`lab\n${lines.map(formatLine).join('')}\`\`\`\n`
 }
 
-function formatLine({ text, acceptsAnyAnswer }: LabLine): string {
+function formatLine({ text, acceptsAnyAnswer, unprepared }: LabLine): string {
+  if (unprepared !== undefined) return `> # no verdict if this fails: ${unprepared}\n> ${text}\n`
   return acceptsAnyAnswer ? `> ${text}\n*\n` : `> ${text}\n`
 }
 

@@ -12,6 +12,8 @@ export interface LabLine {
   readonly text: string
   /** Whether any answer is right. A corrected system may refuse a request that the faulty one serves. */
   readonly acceptsAnyAnswer: boolean
+  /** The reason why the lab has no verdict if the command fails. */
+  readonly unprepared?: string
 }
 
 export interface Cluster {
@@ -52,6 +54,8 @@ function lineOf({ role, command, isBackground }: Step, watch: Watch | undefined)
     const repeated = withOptions(command, { for: formatDuration(forMs), times: String(times) })
     return { text: `every ${formatDuration(everyMs)} ${printCommand(repeated)}`, acceptsAnyAnswer: false }
   }
+  // A corrected server may log other lines.
+  if (role === 'wait') return { text: printCommand(command), acceptsAnyAnswer: false, unprepared: 'the servers did not reach this step' }
   const isOfOperator = changesMembership(command) || (role === 'action' && !OF_THE_LAB.includes(command.name))
   return { text: printCommand(command) + (isBackground ? ' &' : ''), acceptsAnyAnswer: role === 'request' || isOfOperator }
 }

@@ -78,5 +78,6 @@ function otherStepOf(event: LabEvent, mode: Mode): UnpairedStep | null {
 function roleOf(command: ParsedCommand): RecordedStep['role'] | null {
   if (isClientCommand(command)) return 'request'
   if (command.name === 'load') return 'load'
+  if (command.name === 'await-log' || command.name === 'await-traffic') return 'wait'
   return hasEffect(command, 'write', 'membership', 'setting', 'bookkeeping', 'action') && command.name !== 'mark' ? 'action' : null
 }

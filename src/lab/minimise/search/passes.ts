@@ -97,7 +97,9 @@ export const removeSteps: Pass = async (search, current) => {
   let size = reducing.removableSteps(best.script).length
   do {
     size = Math.max(1, Math.ceil(Math.min(size, reducing.removableSteps(best.script).length) / 2))
-    best = await search.sweep(best, reducing.removeChunks(size))
+    // A replay on real servers takes its time. The second sweep removes the steps whose time a fault needs.
+    if (!search.isSimulated && !search.recording.limitsFaults) best = await search.sweep(best, reducing.removeChunks(size, 'saved'))
+    best = await search.sweep(best, reducing.removeChunks(size, 'kept'))
   } while (size > 1)
   return best
 }

@@ -3,7 +3,7 @@ import { isClient } from '../../../protocol/endpoint-ids.ts'
 import { endpointsOf, withOptions } from '../../language/command-parts.ts'
 import { changesMembership, stopsProcesses } from '../../run/fault-pairing.ts'
 import type { Recording } from '../recording/recording.ts'
-import { changeStep, mapSteps, type Script, type Step, startsLoad, stepsWithRole, without } from '../script.ts'
+import { changeStep, mapSteps, type RemovedTime, type Script, type Step, startsLoad, stepsWithRole, without } from '../script.ts'
 import type { Violation } from '../violation.ts'
 
 export type Edits = (script: Script) => readonly Script[]
@@ -17,7 +17,8 @@ const MAX_LISTED_PROCESSES = 3
 
 export function removableSteps({ steps }: Script): Step[] {
   const sync = syncBeforePowerCut(steps)
-  return steps.filter((step) => step.role !== 'repair' && step.role !== 'load' && step.isPinned !== true && step !== sync)
+  // A pause in the place of a `wait` might do in two replays, but not on another machine.
+  return steps.filter((step) => !['repair', 'load', 'wait'].includes(step.role) && step.isPinned !== true && step !== sync)
 }
 
 /** Without this `disk S sync`, a power cut might take what the server wrote at its first start, which is another failure. */
@@ -27,10 +28,10 @@ function syncBeforePowerCut(steps: readonly Step[]): Step | undefined {
 }
 
 /** Removes each run of `size` steps, as ddmin does: Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing Input" (2002). */
-export function removeChunks(size: number): Edits {
+export function removeChunks(size: number, time: RemovedTime): Edits {
   return (script) => {
     const steps = removableSteps(script).toReversed()
-    return Array.from({ length: Math.ceil(steps.length / size) }, (_, at) => without(script, steps.slice(at * size, (at + 1) * size)))
+    return Array.from({ length: Math.ceil(steps.length / size) }, (_, at) => without(script, steps.slice(at * size, (at + 1) * size), time))
   }
 }
 
@@ -45,7 +46,9 @@ export const removeLastRepairs: Edits = (script) => {
 /** Removes the load of a session whose typed requests may suffice, or else all that follows the start of the first load. */
 export const removeLoad: Edits = (script) => {
   const load = stepsWithRole(script, 'load')
-  const choices = [stepsWithRole(script, 'request').length > 0 ? load : [], load.slice(1)]
+  // A server's crash at a step of an action often needs no request.
+  const mayNeedNoLoad = stepsWithRole(script, 'request').length + stepsWithRole(script, 'wait').length > 0
+  const choices = [mayNeedNoLoad ? load : [], load.slice(1)]
   return choices.filter(({ length }) => length > 0).map((removed) => without(script, removed))
 }
 

@@ -19,6 +19,10 @@ export interface SearchOptions {
   readonly replayer: Replayer
   /** How many replays run at once. */
   readonly jobs: number
+  /** The time limit of the whole shrinking. */
+  readonly limitMs: number
+  /** The folder for the run folders of replays. */
+  readonly baseDir: string
   readonly signal: AbortSignal
   /** Receives each script that the search goes on with. */
   onAccepted(failing: Failing): void
@@ -37,6 +41,9 @@ export class Search {
   readonly recording: Recording
   readonly replayer: Replayer
   readonly signal: AbortSignal
+  readonly jobs: number
+  readonly limitMs: number
+  readonly baseDir: string
   /** Whether replays use the simulated computer. */
   readonly isSimulated: boolean
   /** The conditions under all of which a lab should fail. */
@@ -48,6 +55,9 @@ export class Search {
     this.recording = options.recording
     this.replayer = options.replayer
     this.signal = options.signal
+    this.jobs = options.jobs
+    this.limitMs = options.limitMs
+    this.baseDir = options.baseDir
     this.isSimulated = isMachineMode(options.recording.mode)
     this.conditions = this.isSimulated
       ? simulatedConditions(options.recording)
@@ -86,7 +96,7 @@ export class Search {
 
   /** Replays a script under all conditions. Returns null unless it fails as it is written, and under `least` conditions in all. */
   async score(script: Script, { replays: [plain] }: Failing, least: number): Promise<Failing | null> {
-    const { jobs } = this.#options
+    const { jobs } = this
     const conditions = this.conditionsFrom(plain.conditions)
     const failed: FailedReplay[] = []
     for (let from = 0; from < conditions.length; from += jobs) {
@@ -131,7 +141,7 @@ export class Search {
     candidates: readonly Candidate[],
     sought: readonly Violation[],
   ): Promise<{ failing: Failing; position: number } | null> {
-    const { jobs } = this.#options
+    const { jobs } = this
     for (let from = 0; from < candidates.length && !this.signal.aborted; from += jobs) {
       const batch = candidates.slice(from, from + jobs)
       // If jobs are idle, they run the confirmations ahead. The replayer remembers the results.

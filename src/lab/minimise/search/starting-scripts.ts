@@ -58,6 +58,11 @@ export function scriptsAsRecorded(recording: Recording, violation: Violation): S
   return withRolesFirst(recording, scripts)
 }
 
+/** Returns when the last thing happened that the violation needs. */
+export function lastMomentOf(recording: Recording, violation: Violation): number {
+  return sceneOf(recording, violation).endMs
+}
+
 /** Returns the run itself, up to its violation. */
 export function wholeScript(recording: Recording, violation: Violation): Script {
   const { knownMs } = sceneOf(recording, violation)

@@ -1,6 +1,7 @@
 /** The strategy of the shrinking: which passes run in which order, and which of their results is best. */
 import { linesOf } from '../printing/script-lines.ts'
 import { hasLoad } from '../script.ts'
+import { repeatInShortLab } from './last-actions.ts'
 import * as pass from './passes.ts'
 import { type Failing, Search, type SearchOptions } from './search.ts'
 
@@ -11,6 +12,8 @@ interface Attempt {
   readonly passes: readonly pass.Pass[]
   /** Set if the attempt is only made when no other has repeated the failure. */
   readonly isLastResort?: true
+  /** Set if a lab of this attempt that always fails ends the shrinking, even if it has a load. */
+  readonly isFinal?: true
 }
 
 const REDUCE = [pass.removeSteps, pass.resetSettings, pass.simplifySteps]
@@ -18,6 +21,12 @@ const FINISH = [pass.showLastRead, pass.addFirstWrite, pass.harden]
 
 /** The attempts are made in turn, until one gives a lab without a load that always fails. A pass that is run again costs no replay. */
 const ATTEMPTS: readonly Attempt[] = [
+  {
+    label: 'trying short labs of the last actions',
+    start: repeatInShortLab,
+    passes: [pass.requireSecondFailure, pass.removeSteps, pass.harden],
+    isFinal: true,
+  },
   {
     label: 'trying the load alone',
     start: pass.repeatWithoutFaults,
@@ -64,16 +73,20 @@ const ATTEMPTS: readonly Attempt[] = [
 
 export interface StrategyOptions extends Omit<SearchOptions, 'onAccepted'> {
   onProgress(label: string): void
+  /** Called when the run's own commands have been replayed, with the script that failed again, if any. */
+  onReplayed(failing: Failing | null): void
 }
 
 export class Strategy {
   readonly search: Search
-  readonly #onProgress: (label: string) => void
+  readonly #onProgress: StrategyOptions['onProgress']
+  readonly #onReplayed: StrategyOptions['onReplayed']
   /** The latest script of each attempt. */
   readonly #results = new Map<Attempt, Failing>()
   #attempt: Attempt | null = null
 
-  constructor({ onProgress, ...options }: StrategyOptions) {
+  constructor({ onProgress, onReplayed, ...options }: StrategyOptions) {
+    this.#onReplayed = onReplayed
     this.#onProgress = onProgress
     this.search = new Search({ ...options, onAccepted: (failing) => this.#keep(failing) })
   }
@@ -99,7 +112,10 @@ export class Strategy {
       this.#attempt = attempt
       this.#onProgress(attempt.label)
       let current = await attempt.start(search)
+      const replaysRun = attempt.start === pass.repeatOnRealServers && !search.isSimulated
+      if (replaysRun && best === undefined && !search.signal.aborted) this.#onReplayed(current)
       for (const next of attempt.passes) if (current !== null && !search.signal.aborted) current = await next(search, current)
+      if (attempt.isFinal === true && current !== null && search.isRobust(current)) return
     }
   }
 

@@ -1,0 +1,82 @@
+/** Looks for the finding of a long round in the short labs of its last actions, which need far fewer replays than removing commands does. */
+import { HELD_KINDS } from '../../../protocol/mode-chaos.ts'
+import { finalChecksOf } from '../../../protocol/mode-checks.ts'
+import { type RoundSpec, roundAsGiven } from '../../chaos-rounds/round.ts'
+import { optionsFromSettings } from '../../run/options-from-settings.ts'
+import { outcomeOf } from '../../short-labs/short-lab-outcome.ts'
+import { ShortLabPlan } from '../../short-labs/short-lab-plan.ts'
+import { shortLabText } from '../../short-labs/short-lab-text.ts'
+import { discoverSteps } from '../../short-labs/step-discovery.ts'
+import { changedSettings, isCheckOf } from '../printing/lab-text.ts'
+import { type Recording, readRecording } from '../recording/recording.ts'
+import { isActionOfChaos } from '../script.ts'
+import { isSameViolation, type Violation, violationsOf } from '../violation.ts'
+import type { Failing, Search } from './search.ts'
+import { lastMomentOf, scriptsAsRecorded } from './starting-scripts.ts'
+
+/** Chaos runs about this many actions at once. */
+const LAST_ACTIONS = 4
+/** The share of the time limit that these labs get. The finding may have nothing to do with an action. */
+const TIME_SHARE = 0.4
+
+export async function repeatInShortLab(search: Search): Promise<Failing | null> {
+  const { recording, signal, jobs } = search
+  const endMs = performance.now() + TIME_SHARE * search.limitMs
+  const names = lastActionsOf(recording)
+  if (names.length === 0) return null
+  const spec = specOf(recording, names)
+  const round = roundAsGiven(spec)
+  const options = { ...optionsFromSettings(spec.mode, spec.settings), baseDir: search.baseDir, attach: false }
+  const discovered = []
+  for (const name of names) discovered.push(await discoverSteps(name, { round, options, signal }))
+  const actions = discovered.flatMap((found) => (found === null || 'answer' in found ? [] : found))
+  const plan = new ShortLabPlan(round, actions, String(recording.seed), 0)
+  const playNext = async (): Promise<string[] | null> => {
+    const lab = plan.next()
+    const result = lab && (await search.replayer.play(shortLabText(spec, round, lab), signal))
+    if (lab === null || result === null) return null
+    plan.record(lab, outcomeOf(result))
+    return result.folder !== null && violationsOf(result).some((found) => isSought(recording, found)) ? [result.folder] : []
+  }
+  while (!signal.aborted && performance.now() < endMs) {
+    const played = await Promise.all(Array.from({ length: jobs }, playNext))
+    if (played.every((folders) => folders === null)) return null
+    for (const folder of played.flatMap((folders) => folders ?? [])) {
+      const failing = await repeatRecorded(search, folder)
+      if (failing !== null) return failing
+    }
+  }
+  return null
+}
+
+/** Returns the names of the actions that chaos began last before the violation. */
+function lastActionsOf(recording: Recording): string[] {
+  const [violation] = recording.violations
+  const endMs = violation === undefined ? 0 : lastMomentOf(recording, violation)
+  const earlier = recording.steps.filter((step) => isActionOfChaos(step) && step.beginMs <= endMs)
+  return [...new Set(earlier.slice(-LAST_ACTIONS).flatMap(({ command }) => command.words[0] ?? []))]
+}
+
+/** The labs use only the kinds of fault that the round has used, since the system may not be meant to survive others. */
+function specOf(recording: Recording, actions: readonly string[]): RoundSpec {
+  const { mode, seed, result } = recording
+  const settings = Object.entries(changedSettings(recording)).flatMap(([name, value]) => (name === 'seed' ? [] : { name, value }))
+  const { excluded = {} } = result?.exercised?.chaos ?? {}
+  const faults = HELD_KINDS.filter((kind) => !(kind in excluded))
+  const checks = (result?.checks ?? [])
+    .map(({ name }) => name)
+    .filter((name) => isCheckOf(mode, name) && !finalChecksOf(mode).includes(name))
+  return { mode, settings, checks, seed, choices: { actions, ...(result !== null && faults.length > 0 && { faults }) } }
+}
+
+function isSought({ violations }: Recording, found: Violation): boolean {
+  return violations.some((sought) => isSameViolation(sought, found))
+}
+
+/** Turns the run of a short lab into a script, which the later passes can edit. */
+async function repeatRecorded(search: Search, folder: string): Promise<Failing | null> {
+  const played = await readRecording(folder, search.recording.mode)
+  const shown = played.violations.filter((found) => isSought(search.recording, found))
+  const scripts = shown.slice(0, 1).flatMap((violation) => scriptsAsRecorded(played, violation))
+  return search.repeat(scripts, [1], search.recording.violations)
+}
