@@ -4,7 +4,7 @@ import { join, resolve } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { operatedService } from './operated-service.ts'
 
-const ROUND = 'chaos --mode ./service.yaml --seed 1 --rounds 1'
+const ROUND = 'chaos --mode ./service.yaml --seed 1 --rounds 1 --short-labs 0'
 const FLAWED = '--set flaw=unsafe-compaction'
 const ASSERTION = 'a compaction was left unfinished'
 const codesOf = (list = []) => list.map(({ code }) => code)

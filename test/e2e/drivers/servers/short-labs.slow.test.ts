@@ -1,0 +1,37 @@
+/** The short labs of `chaos` on a quiet server, on a correct one, and after a long round. */
+import { readFileSync } from 'node:fs'
+import { resolve } from 'node:path'
+import { describe, expect, test } from 'vitest'
+import { operatedService } from './operated-service.ts'
+
+const CHAOS = 'chaos --mode ./service.yaml --seed 1 --rounds 1'
+const handover = (keys) => operatedService(keys, 'handover')
+
+describe.runIf(process.platform === 'linux')('short labs', { timeout: 900_000 }, () => {
+  test('find the bug of a server without a log, at a turn of its traffic', async () => {
+    const { code, err, result, suite } = await handover().splitbrain(`${CHAOS} --set flaw=late --set logs=nothing`)
+    expect([code, suite.testName], err).toEqual([1, expect.stringMatching(/^chaos\.short-lab-/)])
+    expect(result.shortLabs[0].steps.at(-1)).toMatch(/^turn 16 /)
+  })
+
+  test('pass on the correct server, and warn of an action that fails without a fault', { tags: 'deep' }, async () => {
+    const actions = {
+      'hand-over': ['node', './admin.mjs', 'http://{real}:{port.client}/hand-over/{other.front}:{port.client}'],
+      broken: ['false'],
+    }
+    const { code, err, result } = await handover({ actions }).splitbrain(`${CHAOS} --short-labs 8`)
+    expect([code, result.suites.map(({ testName }) => testName)], err).toEqual([0, ['chaos.round-1']])
+    expect(result.warnings.map((warning) => warning.code)).toEqual(['action-without-steps'])
+    expect(result.shortLabs[0].covered).toBe(8)
+  })
+
+  test('replace the commands of a long round when it is shrunk', { tags: 'deep' }, async () => {
+    const { dir, splitbrain } = operatedService()
+    const { code, err, suite } = await splitbrain(`${CHAOS} --short-labs 0 --faults kill,delay --set flaw=unsafe-compaction --minimise`)
+    expect(code, err).toBe(1)
+    const lab = readFileSync(resolve(dir, suite.folder, 'minimal.md'), 'utf8')
+    expect(lab).toMatch(/^> link .* delay=/m)
+    expect(lab.match(/^> [^#]/gm).length).toBeLessThanOrEqual(15)
+    expect((await splitbrain(`run ${suite.folder}/minimal.md`)).code).toBe(1)
+  })
+})

@@ -1,0 +1,34 @@
+/** Faults at the steps of an action: the commands that wait for a step, and the short labs of `chaos`. */
+import { describe, expect, test } from 'vitest'
+import { operatedService } from './operated-service.ts'
+
+const HAND_OVER = ['node', './admin.mjs', 'http://{real}:{port.client}/hand-over/{other.front}:{port.client}']
+const handover = (keys) => operatedService(keys, 'handover')
+
+describe.runIf(process.platform === 'linux')('the steps of an action', () => {
+  test('can be awaited in the log and in the traffic, from the start of the last action on', async () => {
+    const { code, err } = await handover({ actions: { 'hand-over': HAND_OVER, idle: ['true'] } }).run([
+      'act n2 hand-over other=n3',
+      'await log n2 "give up ownership"',
+      'await log all "hand-over*connect"',
+      'await traffic n2 | n3 turns=16',
+      'await log n3 "give up ownership" within=10ms\nfail timeout',
+      'await traffic n2 | n3 turns=17 within=10ms\nfail timeout',
+      'await traffic n2 | n2 turns=1\nrefused*',
+      'act n1 idle',
+      'await log n2 "give up ownership" within=10ms\nfail timeout',
+      'await traffic n2 | n3 turns=1 within=10ms\nfail timeout',
+    ])
+    expect(code, err).toBe(0)
+  })
+
+  test('get a short lab each, of which one finds a bug at the last step', { timeout: 300_000 }, async () => {
+    const { code, err, result, suite } = await handover().splitbrain('chaos --mode ./service.yaml --set flaw=late --seed 1 --rounds 1')
+    expect([code, result.suites.length, suite.incidents[0]?.signature], err).toEqual([1, 1, expect.stringContaining('has no owner')])
+    expect(suite.testName).toMatch(/^chaos\.short-lab-/)
+    const [{ steps, covered, combinations }] = result.shortLabs
+    expect(steps.at(-1)).toContain('give up ownership')
+    expect(covered).toBeGreaterThan(0)
+    expect(covered).toBeLessThan(combinations)
+  })
+})
