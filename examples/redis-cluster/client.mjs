@@ -1,10 +1,12 @@
-// The lab's client for Redis Cluster. Usage: node client.mjs REPLICAS_TO_WAIT_FOR
+// The lab's client for Redis Cluster and Valkey Cluster. Usage: node client.mjs [REPLICAS_TO_WAIT_FOR]
 import { createInterface } from 'node:readline'
 import { Connection, ReplyError } from './connection.mjs'
 
-const replicas = Number(process.argv[2])
+const replicas = Number(process.argv[2] ?? 0)
 /** Two nodes with different views of the cluster may send a client back and forth. */
 const MAX_REDIRECTS = 4
+/** With these errors the server has certainly not run the command. */
+const REFUSALS = /^(MOVED|CLUSTERDOWN|LOADING|TRYAGAIN|NOAUTH)\b/
 const connections = new Map()
 
 /** Sends a command to the node that has its key, and returns the reply with that node's connection. */
@@ -25,7 +27,8 @@ async function perform({ f, key, value, address, timeout_ms }) {
   const deadline = Date.now() + timeout_ms
   const timeLeft = () => Math.max(1, deadline - Date.now())
   if (f === 'get') return { type: 'ok', value: (await sendToOwner(address, ['GET', key], timeLeft)).reply }
-  const { connection } = await sendToOwner(address, ['SET', key, value], timeLeft)
+  const words = { put: ['SET', key, value], append: ['APPEND', key, value], del: ['DEL', key] }[f]
+  const { connection } = await sendToOwner(address, words, timeLeft)
   if (replicas === 0) return { type: 'ok' }
   // The primary has applied the write by now, so no error of WAIT makes it a certain failure.
   const confirmed = await connection.send(['WAIT', replicas, Math.ceil(timeLeft() / 2)], timeLeft()).catch(() => 0)
@@ -34,9 +37,14 @@ async function perform({ f, key, value, address, timeout_ms }) {
     : { type: 'info', error: `${confirmed} of ${replicas} replicas confirmed the write` }
 }
 
+function answerToError({ f }, error) {
+  const isRefusal = error instanceof ReplyError && REFUSALS.test(error.message)
+  // Without its slot and address, each MOVED counts as the same error.
+  return { type: f === 'get' || isRefusal ? 'fail' : 'info', error: error.message.replace(/^MOVED .*/, 'MOVED') }
+}
+
 for await (const line of createInterface({ input: process.stdin })) {
   const request = JSON.parse(line)
-  const answerTo = (error) => ({ type: request.f === 'get' || error instanceof ReplyError ? 'fail' : 'info', error: error.message })
-  console.log(JSON.stringify(await perform(request).catch(answerTo)))
+  console.log(JSON.stringify(await perform(request).catch((error) => answerToError(request, error))))
 }
 for (const connection of connections.values()) connection.close()
