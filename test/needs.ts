@@ -4,11 +4,11 @@ import { createRequire } from 'node:module'
 import { delimiter, join } from 'node:path'
 import { describe, it, type TestContext, TestRunner } from 'vitest'
 import { findChromium } from '../src/bench/page/chromium.ts'
-import { describeMissing, type INSTALL, isRequired } from './runner/programs.mjs'
+import { condaFolderOf, describeMissing, type INSTALL, isRequired } from './runner/programs.mjs'
 
 export type Program = keyof typeof INSTALL
 
-const SERVERS = ['etcd', 'redis', 'postgres', 'nats', 'galera', 'rabbitmq', 'zookeeper'] as const
+const SERVERS = ['etcd', 'redis', 'postgres', 'nats', 'galera', 'rabbitmq', 'zookeeper', 'redis8', 'valkey'] as const
 export type ServerName = (typeof SERVERS)[number]
 export const isServerName = (name: string): name is ServerName => SERVERS.includes(name as ServerName)
 
@@ -33,6 +33,8 @@ function canLoadPty(): boolean {
 /** Every other program is an executable of its own name. */
 const FINDERS: Partial<Record<Program, () => boolean>> = {
   redis: () => isOnPath('redis-server') || isOnPath('valkey-server'),
+  redis8: () => existsSync(join(condaFolderOf('redis8'), 'redis-server')),
+  valkey: () => existsSync(join(condaFolderOf('valkey'), 'valkey-server')),
   nats: () => isOnPath('nats-server'),
   galera: () => isOnPath('mariadbd') && isOnPath('rsync') && existsSync('/usr/lib/galera/libgalera_smm.so'),
   mongodb: () => isOnPath('mongod'),

@@ -75,19 +75,21 @@ jobs:
     env:
       SPLITBRAIN_REQUIRE_SERVERS: 1
       SPLITBRAIN_KEEP_SCRATCH: 1
-      NEEDS_MONGODB: ${{ contains(fromJSON('["e2e", "labs", "course"]'), matrix.part) }}
+      NEEDS_CONDA: ${{ contains(fromJSON('["e2e", "labs", "course"]'), matrix.part) }}
       # SPLITBRAIN_CORPORA is not set: the published histories are not in this repository, so their tests are skipped.
     steps:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
         with:
           node-version: 24
-      - if: env.NEEDS_MONGODB == 'true'
+      - if: env.NEEDS_CONDA == 'true'
         uses: mamba-org/setup-micromamba@v3
-      - if: env.NEEDS_MONGODB == 'true'
+      - if: env.NEEDS_CONDA == 'true'
         run: |
-          mongodb=$(bash .ci/install-mongodb)
+          mongodb=$(bash .ci/install-conda mongodb)
           echo "PATH=$PATH:$mongodb" >> "$GITHUB_ENV"
+          bash .ci/install-conda redis8
+          bash .ci/install-conda valkey
       - run: bash .ci/install-servers --full ${{ matrix.part }} && npm ci
       - run: npm run test:full -- ${{ matrix.part }}
       - if: failure()

@@ -1,4 +1,6 @@
 // The programs that tests and labs need beside Node, and the rule that decides what happens without one.
+import { homedir } from 'node:os'
+import { join } from 'node:path'
 
 /** How to install each program. */
 export const INSTALL = {
@@ -7,7 +9,9 @@ export const INSTALL = {
   postgres: 'apt install postgresql',
   nats: 'apt install nats-server',
   galera: 'apt install mariadb-server',
-  mongodb: 'PATH="$PATH:$(bash .ci/install-mongodb)"',
+  mongodb: 'PATH="$PATH:$(bash .ci/install-conda mongodb)"',
+  redis8: 'bash .ci/install-conda redis8',
+  valkey: 'bash .ci/install-conda valkey',
   rabbitmq: 'apt install rabbitmq-server && npm ci --prefix examples/rabbitmq',
   zookeeper: 'apt install libzookeeper-java default-jdk-headless gcc libc6-dev',
   chromium: 'apt install chromium',
@@ -28,9 +32,17 @@ export const INSTALL = {
   'example-libraries': 'npm ci --ignore-scripts --prefix examples/libraries',
 }
 
-/** Whether a test or lab fails without `program`. Otherwise it is skipped, and the summary counts it. */
+/** Returns the folder of executables into which `.ci/install-conda` installs `program`. */
+export function condaFolderOf(program) {
+  return join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), `splitbrain-${program}`, 'bin')
+}
+
+/**
+ * Whether a test or lab fails without `program`. Otherwise it is skipped, and the summary counts it.
+ * `SPLITBRAIN_WITHOUT` lists, with blanks between them, the programs that `.ci/run` has no means to install.
+ */
 export function isRequired(program, env = process.env) {
-  return env.SPLITBRAIN_REQUIRE_SERVERS === '1' && !(program === 'mongodb' && env.SPLITBRAIN_WITHOUT_MONGODB === '1')
+  return env.SPLITBRAIN_REQUIRE_SERVERS === '1' && !(env.SPLITBRAIN_WITHOUT ?? '').split(' ').includes(program)
 }
 
 export function describeMissing(program) {
