@@ -1,0 +1,32 @@
+/** Runs the HTTP example of the guide to service files as it is printed, and once with the command that must lose its write. */
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { describe, expect, test } from 'vitest'
+import { freshFolder, ROOT, runBuilt } from './built-cli-runner.ts'
+
+const sections = readFileSync(join(ROOT, 'docs/guides/own-service.md'), 'utf8').split(/^## /m)
+const section = sections.find((text) => text.startsWith('An HTTP server'))
+const [service, server, commands] = [...section.matchAll(/```\w+\n([\s\S]*?)```/g)].map(([, text]) => text)
+
+async function outcomeOf(yaml, typed) {
+  const dir = freshFolder()
+  writeFileSync(join(dir, 'orders.yaml'), yaml)
+  writeFileSync(join(dir, 'orders.mjs'), server)
+  const lab = `---\nmode: ./orders.yaml\n---\n~~~lab\n${typed}~~~\n`
+  const { code, out, err } = await runBuilt(['run', '-', '--json', '-'], lab, dir)
+  expect(out, err).not.toBe('')
+  return { code, ...Object.fromEntries(JSON.parse(out).suites[0].checks.map(({ name, verdict }) => [name, verdict])) }
+}
+
+describe.runIf(process.platform === 'linux')('the HTTP server of the guide', () => {
+  test('keeps its write through a restart', async () => {
+    expect(await outcomeOf(service, commands)).toMatchObject({ code: 0, 'nothing-lost': 'valid', 'no-duplicates': 'valid' })
+  })
+
+  test('loses its write in a wipe', async () => {
+    // By default each check waits 10 s for a missing write.
+    const impatient = service.replace('pages: none', 'pages: none, within: 500ms')
+    const outcome = await outcomeOf(impatient, commands.replace('> restart', '> wipe n1\n> restart'))
+    expect(outcome).toMatchObject({ code: 1, 'nothing-lost': 'invalid' })
+  })
+})
