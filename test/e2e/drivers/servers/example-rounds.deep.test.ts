@@ -1,10 +1,10 @@
 /** Runs the example service files of RabbitMQ and ZooKeeper through a fault that outlasts their timeouts. */
-import { cpSync, readFileSync, writeFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { execa } from 'execa'
 import { expect, test } from 'vitest'
 import { describeWith } from '../../../needs.ts'
 import { freshFolder, ROOT, runBuilt } from '../../built-cli-runner.ts'
+import { compiledZooKeeper } from './example-folders.ts'
 
 const LONG = { timeout: 900_000 }
 
@@ -45,21 +45,13 @@ describeWith('rabbitmq', 'RabbitMQ', () => {
 })
 
 describeWith('zookeeper', 'ZooKeeper', () => {
-  async function compiledCopy() {
-    const cwd = freshFolder()
-    cpSync(join(ROOT, 'examples/zookeeper'), cwd, { recursive: true })
-    await execa({ cwd })`cc -shared -fPIC -o rebind.so rebind.c`
-    await execa({ cwd })`javac -cp /usr/share/java/zookeeper.jar Client.java`
-    return cwd
-  }
-
   test('replaces its leader in a long partition, and stays linearizable', LONG, async () => {
-    const { code, err, coverage } = await outcomeOf(`${ROUND} --mode ./zookeeper.yaml`, await compiledCopy())
+    const { code, err, coverage } = await outcomeOf(`${ROUND} --mode ./zookeeper.yaml`, await compiledZooKeeper())
     expect([code, coverage.failovers >= 1], err).toEqual([0, true])
   })
 
   test('has stale plain reads, which keep the session guarantees', LONG, async () => {
-    const dir = await compiledCopy()
+    const dir = await compiledZooKeeper()
     const file = join(dir, 'zookeeper.yaml')
     writeFileSync(file, readFileSync(file, 'utf8').replace(/^check: .*/m, 'check: [sessions, linearizable]'))
     const [write, read] = ['as=c1 via=leader timeout=30s', 'as=c2 via=$behind timeout=30s']
