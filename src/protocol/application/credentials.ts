@@ -10,6 +10,8 @@ import type { Mode, Settings } from '../mode.ts'
 import { isCredentialName, loginSecretsOf, secretsIn } from './credential-search.ts'
 import { credentialsInFile, type FileSyntax } from './file-credentials.ts'
 import { isRecord, parseJson, textsIn } from './json-path.ts'
+import { passwordArgumentsIn } from './password-arguments.ts'
+import { expandDefaults } from './variable-defaults.ts'
 import {
   isHarmless,
   isTokenLike,
@@ -59,7 +61,8 @@ const CODE_FIELDS = new Set([
 const PROGRAM_COMMAND = /\b(?:exec|reset) /
 
 /** What may stand between a name and its value: in a command, JSON, YAML or a line of a log. */
-const SEPARATOR = String.raw`(?: is)?[\s\\"':=,+>|-]{1,40}$`
+const SEPARATING = String.raw`[\s\\"':=,+>|-]`
+const SEPARATOR = `(?: is)?${SEPARATING}{1,40}$`
 
 export class Credentials {
   readonly index = new SecretIndex()
@@ -69,7 +72,7 @@ export class Credentials {
   readonly unreadFiles = new Map<string, string>()
   /** The further names that the user has listed, in lower case. */
   readonly #names: readonly string[]
-  /** Matches a text that ends in a credential's name, or in a user's name before a password. */
+  /** Matches a text that ends in a credential's name, in a user's name before a password, or in `${NAME:-`. */
   readonly #label: RegExp
   readonly #isEnabled: boolean
 
@@ -79,7 +82,8 @@ export class Credentials {
     this.#names = (inherited.SPLITBRAIN_SECRETS ?? '').toLowerCase().match(/[\w.-]+/g) ?? []
     const names = [LIKELY_NAME, ...this.#names].join('|')
     const afterUser = String.raw`(?:://|-u |--user )[^\s:/]{0,80}:$|\bauth [^\s]{1,80} $`
-    this.#label = new RegExp(String.raw`(?:${names})[\w%\]-]{0,40}(?: is)?[\s\\"':=]{1,8}$|${afterUser}`, 'i')
+    const asDefault = String.raw`\$\{\w{1,80}:?[-=+]["']?$`
+    this.#label = new RegExp(String.raw`(?:${names})[\w%\]-]{0,40}(?: is)?[\s\\"':=]{1,8}$|${afterUser}|${asDefault}`, 'i')
     if (!this.#isEnabled) return
     this.#search('env', Object.fromEntries(Object.entries(inherited).filter(([name, value = '']) => this.#isSearched(name, value))))
     if (run === undefined) return
@@ -89,11 +93,14 @@ export class Credentials {
     if (mode.driver !== 'service') return
     const service = JSON.parse(mode.source?.compiled ?? 'null', withoutHexProbes)
     this.#search('service', service)
+    this.#addFromCommands(service)
     this.#add(textsIn(service).flatMap(secretLikePartsOf))
   }
 
   addFrom(text: string): void {
-    if (this.#isEnabled) this.#search('text', text)
+    if (!this.#isEnabled) return
+    this.#search('text', text)
+    this.#addFromCommands(text)
   }
 
   /** Takes the variables of an application, by name. */
@@ -112,11 +119,12 @@ export class Credentials {
 
   addFromFile(text: string, syntax: FileSyntax): void {
     this.#add(credentialsInFile(text, syntax))
+    if (syntax === 'shell') this.#addFromCommands(text)
   }
 
+  /** Any command may get a mask, as `act n1 test` does from the password `test`, and a replay needs its real text. */
   addFromCommand(text: string): void {
-    if (!PROGRAM_COMMAND.test(text)) return
-    this.addFrom(text)
+    if (PROGRAM_COMMAND.test(text)) this.addFrom(text)
     const shown = this.mask(text)
     if (shown !== text) this.maskedCommands.set(shown, text)
   }
@@ -151,9 +159,21 @@ export class Credentials {
       return
     }
     this.#search(name, parseJson(text) ?? text)
+    this.#addFromCommands(parseJson(text) ?? text)
     if (name === 'app-setup') this.#withhold(withheldArguments(text))
     // The command that starts the application says what was tested, so it loses only what reads like a key.
     if (name === 'app') this.#withhold(withheldArguments(text).filter(({ value }) => isTokenLike(value)))
+  }
+
+  /** Adds the passwords of the known tools, and the default of each variable that has a credential's name. */
+  #addFromCommands(data: unknown): void {
+    for (const { name: option, value } of passwordArgumentsIn(data)) {
+      this.#add([value])
+      if (ORDINARY_WORD.test(value)) this.index.add(value, new RegExp(String.raw`(?<![\w-])${option}${SEPARATING}{0,40}$`))
+    }
+    const defaults = textsIn(data).flatMap((text) => expandDefaults(text).defaults)
+    const literal = defaults.filter(({ value }) => !/^"?\$|^\{/.test(value))
+    for (const { name, value } of literal) this.#search('env', { [name]: value.replace(/^(["'])(.*)\1$/, '$2') })
   }
 
   #withhold(values: readonly WithheldValue[]): void {

@@ -33,6 +33,8 @@ const MIN_TOKEN_LENGTH = 12
 const PASSWORD_WORD = /\w[\w!#%*+?@^~-]{9,}/g
 /** Such as `java.net.preferIPv4Stack=`, which only reads like a password. */
 const PROPERTY_NAME = /(?<![\w.])\w+(?:\.\w+)+=(?=\w)/g
+/** A value up to the next separator of any usual syntax, with the padding of Base64. */
+const WHOLE_VALUE = /[^\s"'`=,;:@&?\\<>(){}[\]]+(?:={1,2}(?![\w{$]))?/g
 /** The body of a PEM block (RFC 7468). */
 const PRIVATE_KEY = /PRIVATE KEY-----([^-]+)/g
 
@@ -66,9 +68,15 @@ export function tokensIn(text: string): string[] {
  */
 export function secretLikePartsOf(whole: string): string[] {
   const text = whole.replace(PROPERTY_NAME, ' ')
+  // A key in Base64 may have a `/` or `+` anywhere, and what stands before that sign is secret too.
+  const values = (text.match(WHOLE_VALUE) ?? []).filter((value) => !value.startsWith('-') && keysAndPasswordsIn(value).length > 0)
+  return [...new Set([...keysAndPasswordsIn(text), ...values, ...privateKeyLinesIn(text)])]
+}
+
+function keysAndPasswordsIn(text: string): string[] {
   const words = text.match(PASSWORD_WORD) ?? []
   const passwords = words.filter((word) => [/[A-Z]/, /[a-z]/, /\d/].every((kind) => kind.test(word)))
-  return [...tokensIn(text), ...passwords, ...privateKeyLinesIn(text)]
+  return [...tokensIn(text), ...passwords]
 }
 
 export function privateKeyLinesIn(text: string): string[] {
