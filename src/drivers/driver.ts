@@ -7,6 +7,7 @@ import type { LauncherContext, NodeLauncher } from '../cluster/node-handle.ts'
 import type { MemberHosts } from '../events/event-types.ts'
 import type { LinkUsage } from '../network/tcp/link-usage.ts'
 import type { Network, TransitReport } from '../network/types.ts'
+import type { Credentials } from '../protocol/application/credentials.ts'
 import type { ClientAnswer } from '../protocol/cluster-view.ts'
 import type { EndpointId, InspectQuery } from '../protocol/machine.ts'
 import type { Mode, Settings } from '../protocol/mode.ts'
@@ -30,6 +31,8 @@ export interface DriverOptions {
   /** A random number that identifies the run. */
   readonly runId: number
   readonly clock: RunClock
+  /** The known values of the run, which are masked in what its programs print. */
+  readonly credentials?: Credentials
   /** A deliberate bug, or `none` (the default). It applies to `bugNodes`, by default all nodes. */
   readonly bug?: string
   readonly bugNodes?: readonly EndpointId[]

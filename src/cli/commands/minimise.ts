@@ -5,7 +5,6 @@ import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import { credentialsOfRun } from '../../drivers/run-credentials.ts'
 import { FOLDER_SCHEDULE } from '../../events/saved-steps.ts'
-import { printCommand } from '../../lab/language/command-parts.ts'
 import { distinctViolations, findingKey } from '../../lab/minimise/findings.ts'
 import { type Minimised, minimise } from '../../lab/minimise/minimise.ts'
 import { linesOf } from '../../lab/minimise/printing/script-lines.ts'
@@ -219,9 +218,7 @@ async function saveAndShow(context: CliContext, folder: string, recording: Recor
   ]
   const summary = `${plural(recording.operationCount, 'request')} and ${faults} became ${commands} (${effort})`
   const lines = ['', text.trimEnd(), '', summary, ...rows.map(([name = '', value]) => `  ${name.padEnd(11)}${value}`)]
-  const credentials = credentialsOfRun(context.env, recording)
-  for (const { command } of script.steps) credentials.addFromCommand(printCommand(command))
-  printLines(context.stdout, credentials.mask(lines.join('\n')).split('\n'))
+  printLines(context.stdout, credentialsOfRun(context.env, recording).mask(lines.join('\n')).split('\n'))
 }
 
 function describeReport({ file, hasFolder, isMasked }: WrittenReport): string {

@@ -14,7 +14,6 @@ import type { Mode, Settings } from '../../protocol/mode.ts'
 import { type Deferred, deferred } from '../../util/deferred.ts'
 import { Secrets } from '../../util/secrets.ts'
 import type { DriverOptions } from '../driver.ts'
-import { credentialsOfRun } from '../run-credentials.ts'
 import type { DataFolders } from './data-folders.ts'
 import type { ProgramRunner } from './process/program-runner.ts'
 import { findProgram } from './program-lookup.ts'
@@ -22,7 +21,7 @@ import { READY_TIMEOUT_MS, type ServerProcess } from './server-process.ts'
 import type { Address, Command, CommandResult, MemberStatus, ProgramSpec, RunOptions, ServerHost } from './types.ts'
 import { pollUntil, unlessAborted } from './waiting.ts'
 
-export type HostOptions = Pick<DriverOptions, 'mode' | 'nodes' | 'settings' | 'runId'>
+export type HostOptions = Pick<DriverOptions, 'mode' | 'nodes' | 'settings' | 'runId' | 'credentials'>
 
 /** The parts of a run that exist only once its system has been described. */
 export interface HostResources {
@@ -52,13 +51,13 @@ export class Host implements ServerHost {
   readonly #ending = new AbortController()
   #connected: HostResources | null = null
 
-  constructor({ mode, nodes, settings, runId }: HostOptions, password = randomBytes(16).toString('hex')) {
+  constructor({ mode, nodes, settings, runId, credentials }: HostOptions, password = randomBytes(16).toString('hex')) {
     this.password = password
     this.mode = mode
     this.nodes = initialNodeIds(mode, nodes, settings)
     this.helpers = (mode.topology?.helpers?.(settings) ?? []).filter((id) => !isAppCopy(id))
     this.settings = settings
-    this.secrets = new Secrets(this.password, loginSecretsOf(settings), credentialsOfRun(process.env, { mode, settings }).index)
+    this.secrets = new Secrets(this.password, loginSecretsOf(settings), credentials?.index)
     this.runId = runId
     for (const id of this.members) this.#firstSpawns.set(id, deferred())
     setMaxListeners(0, this.#ending.signal)

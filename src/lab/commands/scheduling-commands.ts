@@ -172,6 +172,7 @@ export async function runAndReport(
   runInner: NestedCommandRunner,
 ): Promise<void> {
   const sinceNs = run.clock.nowNs()
+  run.credentials.addFromCommand(command.text)
   try {
     const done = await runInner(command, signal)
     const answer = formatAnswer({ ...done, ms: 0 }, answerFormatOf(command)).join('\n')

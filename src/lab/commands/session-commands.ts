@@ -58,7 +58,7 @@ export async function executeReset(lab: LabPort, command: ResetCommand, line?: n
 /** Builds the options for `reset`. Reloads a user's protocol to pick up edits; if that fails, the cluster stays as it is. */
 async function optionsAfterReset(lab: LabPort, command: ResetCommand): Promise<RunOptions> {
   const { options, changed } = lab.run
-  const { baseDir, patience, realTime, holdFolder, files, labDir, hasEarlierDefaults } = options
+  const { baseDir, patience, realTime, holdFolder, files, labDir, labCommands, hasEarlierDefaults } = options
   const { source } = options.mode
   const wanted = command.mode ?? source?.path
   const mode =
@@ -77,7 +77,7 @@ async function optionsAfterReset(lab: LabPort, command: ResetCommand): Promise<R
   const next = refuseOnUsageError(() => optionsFromSettings(mode, [...earlierSettings(mode, hasEarlierDefaults), ...given], labDir))
   await checkCanStart(next).catch((error) => Promise.reject(error instanceof EnvironmentFailure ? new Refusal(error.message) : error))
   const { speed } = lab.run.clock
-  const kept = { labDir, baseDir, patience, realTime, holdFolder, files, hasEarlierDefaults }
+  const kept = { labDir, labCommands, baseDir, patience, realTime, holdFolder, files, hasEarlierDefaults }
   return { ...next, ...kept, ...(speed < 1 && mode.driver === undefined && { speed }) }
 }
 

@@ -7,6 +7,7 @@ import { type HealthEvent, HealthMonitor } from '../../cluster/health/health-mon
 import type { Driver } from '../../drivers/driver.ts'
 import { openDriver } from '../../drivers/registry.ts'
 import type { NetworkPlan } from '../../network/fault-plan.ts'
+import type { Credentials } from '../../protocol/application/credentials.ts'
 import { PROBE } from '../../protocol/endpoint-ids.ts'
 import { helperKindOf } from '../../protocol/helper-process-kinds.ts'
 import type { EndpointId, MachineEvent } from '../../protocol/machine.ts'
@@ -38,6 +39,7 @@ export interface RunContext {
   readonly options: RunOptions
   readonly folder: Pick<RunFolder, 'path'>
   readonly clock: RunClock
+  readonly credentials: Credentials
   readonly events: EventStream
   readonly history: HistoryLog
   readonly plan: NetworkPlan
@@ -58,12 +60,12 @@ const MIN_FINDING_DELAY_MS = 5_000
 
 /** Registers each component in `closers` as it opens, so that all are closed even if a later one fails. */
 export async function openRunComponents(context: RunContext, closers: CleanupStack, signal?: AbortSignal): Promise<RunComponents> {
-  const { options, events, history, plan, clock, folder, runId } = context
+  const { options, events, history, plan, clock, folder, runId, credentials } = context
   const { mode, nodes, settings, bug, bugNodes, sync, command, resumeFrom } = options
   const common = { mode, settings, seed: String(options.seed), runDir: folder.path, clock }
   const driver = await openDriver({
     ...common,
-    ...{ nodes, bug, sync, runId, endpoints: [FIRST_CLIENT, PROBE] },
+    ...{ nodes, bug, sync, runId, credentials, endpoints: [FIRST_CLIENT, PROBE] },
     ...(command !== undefined && { command }),
     ...(bugNodes.length > 0 && { bugNodes }),
   })

@@ -6,6 +6,7 @@ import type { Driver } from '../../drivers/driver.ts'
 import type { Fault } from '../../history/event-types.ts'
 import type { NetworkPlan } from '../../network/fault-plan.ts'
 import type { Network } from '../../network/types.ts'
+import type { Credentials } from '../../protocol/application/credentials.ts'
 import type { EndpointId, ProcessQuery } from '../../protocol/machine.ts'
 import type { ClusterSummary, Mode, NodeView, RunObserver, Settings } from '../../protocol/mode.ts'
 import type { RunClock } from '../../util/io/run-clock.ts'
@@ -27,6 +28,7 @@ export interface RunPort {
   readonly settings: Settings
   readonly folder: RunFolder
   readonly clock: RunClock
+  readonly credentials: Credentials
   readonly events: EventStream
   readonly history: HistoryLog
   readonly timeline: RunTimeline

@@ -24,6 +24,8 @@ export interface RunOptions {
   readonly folder?: string
   /** The folder of the lab file that is running. A path in the settings of `reset` is relative to it. Default: the working directory. */
   readonly labDir?: string | undefined
+  /** The commands of that lab file. A password in one is masked from the start of the run. */
+  readonly labCommands?: readonly string[] | undefined
   /** A factor by which the timeouts of operations are multiplied. */
   readonly patience: number
   /** Whether lab time keeps the host's pace, instead of waiting for a busy machine. */

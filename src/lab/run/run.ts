@@ -426,7 +426,7 @@ export class Run implements RunPort {
     if (this.mode.driver !== undefined && holdsReplays(this.options.baseDir))
       this.#closers.push(recordLogSizes(this.folder, () => this.clock.nowNs()))
     const masked = this.credentials.maskedAmong(this.options.settings)
-    if (Object.keys(masked).length > 0) this.events.listen((event) => showsViolation(event) && this.keepSettingsForShrinking())
+    if (this.mode.driver !== undefined) this.events.listen((event) => showsViolation(event) && this.keepSettingsForShrinking())
     this.events.emit('started', undefined, startedFields(this.options, components, Object.keys(masked)))
     this.#closers.push(this.sceneTracker.startSampling(this, components.watch))
     if (this.options.speed !== undefined) await this.setSpeed(this.options.speed)
@@ -454,12 +454,13 @@ export class Run implements RunPort {
   }
 
   #context(): RunContext {
-    const { options, folder, clock, events, history, plan, runId } = this
+    const { options, folder, clock, credentials, events, history, plan, runId } = this
     const currentSettings = (): Settings => this.settings
     return {
       options,
       folder,
       clock,
+      credentials,
       events,
       history,
       plan,

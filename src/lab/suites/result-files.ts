@@ -2,10 +2,8 @@
 
 import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { credentialsOfRun } from '../../drivers/run-credentials.ts'
 import { modeArgument } from '../../modes/load-mode.ts'
 import { packageVersion } from '../../package.ts'
-import type { Credentials } from '../../protocol/application/credentials.ts'
 import { dilationField } from '../../report/dilation.ts'
 import { exitOfSuite } from '../../report/exit-codes.ts'
 import { RESULT_FORMAT } from '../../report/formats/json.ts'
@@ -18,24 +16,15 @@ import { endOpenTransactions } from '../commands/transactions/open-transactions.
 import { shortfallField } from '../exercised/load-shortfall.ts'
 import { type AlwaysResult, alwaysResultToCheck } from '../expect/always-monitor.ts'
 import { sessionChecks } from '../expect/checks/unchecked-operations.ts'
-import type { LabRun } from '../language/lab-file/lab-file-types.ts'
 import { resumeCommandLine } from '../resume/resume-command-line.ts'
 import { labComputer } from '../run/host/lab-computer.ts'
 import { stallOf } from '../run/host/stall-log.ts'
 import type { Run } from '../run/run.ts'
-import type { RunOptions } from '../run/run-options.ts'
 import { serverResultOf } from './server-result.ts'
 import { healthTimelineOf, operationCountsOf } from './suite-result.ts'
 
 /** How long a closing lab waits for its open transactions to end. Those that remain expire in the store. */
 const END_TRANSACTIONS_MS = 2_000
-
-/** Returns the credentials that the results and the stored text of a lab must not show. */
-export function credentialsOfLab({ parts }: LabRun, run: RunOptions): Credentials {
-  const credentials = credentialsOfRun(process.env, run)
-  for (const { command } of parts.flatMap((part) => (part.kind === 'lab' ? part.steps : []))) credentials.addFromCommand(command.text)
-  return credentials
-}
 
 /** Writes `result.json` to the run folder. Pruning reads the status in it, and deletes failed runs last. */
 export function writeSuiteResult(result: SuiteResult): void {

@@ -1,6 +1,7 @@
 /** The engine of `splitbrain run`: runs many labs, optionally in parallel and repeatedly. */
 
 import { resolve } from 'node:path'
+import { credentialsOfRun } from '../../drivers/run-credentials.ts'
 import { findMode } from '../../modes/core-modes.ts'
 import { loadMode } from '../../modes/load-mode.ts'
 import type { LoadedSchedule } from '../../modes/load-schedule.ts'
@@ -30,7 +31,7 @@ import { labFolderOf } from './lab-folder.ts'
 import { type LabSelection, type LabSource, loadLabs } from './lab-loader.ts'
 import type { LabInMode, LabTask, LabTaskOptions, LabTaskOutcome, PortableLabTask } from './lab-task.ts'
 import { pathKindOf } from './markdown-files.ts'
-import { credentialsOfLab, writeSuiteResult } from './result-files.ts'
+import { writeSuiteResult } from './result-files.ts'
 import { allTasks, isSimulated, type RoundOptions, type SuiteTask, subjectsOf, withSeeds } from './round-plan.ts'
 import { howToRunReal, runSimulatedSuite } from './simulated-suite.ts'
 import { runSuite } from './single-lab-runner.ts'
@@ -240,7 +241,7 @@ async function runTask(
   const { source, labRun, timing, of } = task
   const { runSimulated: runner } = request
   const given = runOptionsForLab(task, { ...request, seed: task.seed })
-  const credentials = credentialsOfLab(labRun, given)
+  const credentials = credentialsOfRun(process.env, given)
   const report = (event: RunEvent): void => reportMasked(credentials.mask(event))
   report({ type: 'suite-start', ...suiteIdOf(task), title: source.lab.title, of, ...(timing !== null && { simulated: { timing } }) })
   const drawsSeed = given.settings.seed === 'random'
@@ -349,6 +350,7 @@ export function runOptionsForLab(
       ...optionsFromSettings(mode, [...earlier, ...labRun.given, ...ofFlags], labDir),
       hasEarlierDefaults,
       labDir,
+      labCommands: labRun.parts.flatMap((part) => (part.kind === 'lab' ? part.steps.map(({ command }) => command.text) : [])),
       baseDir: baseDir ?? process.cwd(),
       // Longer timeouts would change what a challenge's moves do.
       patience: labRun.challenge === undefined ? patience : 1,

@@ -27,7 +27,7 @@ import { IncidentCollector } from './incident-collector.ts'
 import type { LabSource } from './lab-loader.ts'
 import { requestSummaryOf } from './request-summary.ts'
 import { judgeBeforeReset } from './reset-checks.ts'
-import { credentialsOfLab, writeLabText } from './result-files.ts'
+import { writeLabText } from './result-files.ts'
 import { noteBrokenRules, noteLogs } from './result-notes.ts'
 import { type ServerResult, serverResultOf } from './server-result.ts'
 import {
@@ -278,9 +278,9 @@ class SuiteRunner {
   }
 
   /** Saves the lab's text in the current run folder. Each `reset` creates a new folder, which needs its own copy. */
-  async #storeLabText({ folder }: Lab): Promise<void> {
-    const { source, labRun, run } = this.#options
-    if (folder !== this.#folder) await this.#tolerateWriteError(() => writeLabText(folder, credentialsOfLab(labRun, run).mask(source.text)))
+  async #storeLabText({ folder, run }: Lab): Promise<void> {
+    const { source } = this.#options
+    if (folder !== this.#folder) await this.#tolerateWriteError(() => writeLabText(folder, run.credentials.mask(source.text)))
     this.#folder = folder
   }
 

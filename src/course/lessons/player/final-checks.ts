@@ -1,11 +1,13 @@
 /** Runs a lesson's final checks, and saves the result in the run folder in the same format as `splitbrain run`. */
+
+import { credentialsOfRun } from '../../../drivers/run-credentials.ts'
 import { outOfScopeOf } from '../../../lab/expect/checks/check-runner.ts'
 import type { LabRun } from '../../../lab/language/lab-file/lab-file-types.ts'
 import type { RunOptions } from '../../../lab/run/run-options.ts'
 import type { BlockState } from '../../../lab/suites/block-state.ts'
 import { runFinalChecks } from '../../../lab/suites/final-checks.ts'
 import type { LabSource } from '../../../lab/suites/lab-loader.ts'
-import { credentialsOfLab, writeLabText, writeSuiteResult } from '../../../lab/suites/result-files.ts'
+import { writeLabText, writeSuiteResult } from '../../../lab/suites/result-files.ts'
 import { serverResultOf } from '../../../lab/suites/server-result.ts'
 import { applicationResultOf, buildSuiteResult, healthTimelineOf, operationCountsOf } from '../../../lab/suites/suite-result.ts'
 import type { SuiteResult } from '../../../report/result.ts'
@@ -52,7 +54,7 @@ export async function runLessonChecks(
     servers: serverResultOf(lab.run),
     application: applicationResultOf(lab),
   })
-  const credentials = credentialsOfLab(labRun, run)
+  const credentials = credentialsOfRun(process.env, run)
   writeLabText(folder, credentials.mask(source.text))
   writeSuiteResult(credentials.mask(suite))
   lab.run.judged = true

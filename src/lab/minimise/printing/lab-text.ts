@@ -1,8 +1,9 @@
 /** Writes a script as a lab file. */
-import { isAbsolute, relative, sep } from 'node:path'
+import { relative } from 'node:path'
 import { stringify } from 'yaml'
 import type { Mode, Settings } from '../../../protocol/mode.ts'
 import { finalChecksOf } from '../../../protocol/mode-checks.ts'
+import { isInside } from '../../../util/io/path-containment.ts'
 import { whyUnknownCheck } from '../../language/lab-file/added-checks.ts'
 import { completeSettings } from '../../language/setting-parser.ts'
 import { mapPaths } from '../../run/options-from-settings.ts'
@@ -67,11 +68,6 @@ function frontMatterOf(script: Script, { mode }: Recording, project: string | un
 /** Whether a lab can name this check. The name of an `always` rule has spaces. */
 export function isCheckOf(mode: Mode, name: string): boolean {
   return !name.includes(' ') && whyUnknownCheck(name, mode, labContext.checkers ?? []) === null
-}
-
-export function isInside(folder: string, path: string): boolean {
-  const way = relative(folder, path)
-  return !isAbsolute(way) && way.split(sep)[0] !== '..'
 }
 
 /** A path outside the project, such as that of an installed server, is the same for each copy of the project. */

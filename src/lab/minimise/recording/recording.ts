@@ -12,6 +12,7 @@ import type { Mode, Settings } from '../../../protocol/mode.ts'
 import { parseSavedResult } from '../../../report/recording/saved-result-schema.ts'
 import type { SuiteResult } from '../../../report/result.ts'
 import { readJsonLines } from '../../../util/io/json-lines.ts'
+import { printCommand } from '../../language/command-parts.ts'
 import { optionsFromSettings } from '../../run/options-from-settings.ts'
 import { MASKED_SETTINGS_FILE, readMaskedSettings } from '../../run/recording/masked-settings.ts'
 import { UsageError } from '../../usage-error.ts'
@@ -37,6 +38,8 @@ export interface Recording {
   readonly timing: number | null
   /** The commands of the user and of chaos. */
   readonly steps: readonly RecordedStep[]
+  /** The text of those commands, which may have passwords that a report must mask. */
+  readonly labCommands: readonly string[]
   /** The operations of the load, and the final reads. */
   readonly requests: readonly (RecordedRequest & RecordedStep)[]
   readonly operationCount: number
@@ -79,6 +82,7 @@ export async function readRecording(folder: string, knownMode?: Mode): Promise<R
     limitsFaults: mode.chaos?.(settings, Number(settings.nodes)).longestFaultMs !== undefined,
     timing: typeof started.timing === 'number' ? started.timing : null,
     steps,
+    labCommands: [...steps.map(({ command }) => printCommand(command)), ...realCommandsOf(started, real)],
     requests: recordedRequests(history, mode).map((request, at) => ({
       ...request,
       id: steps.length + at,
@@ -102,6 +106,11 @@ export async function readLines<Line>(file: string, isNeeded: (line: Line) => bo
 function withRealCommand(event: LabEvent, real: Settings): LabEvent {
   const { command } = event
   return typeof command === 'string' && Object.hasOwn(real, command) ? { ...event, command: real[command] } : event
+}
+
+/** These include a masked command that is no step, such as an `exec` that has not answered. */
+function realCommandsOf(started: LabEvent, real: Settings): string[] {
+  return Object.entries(real).flatMap(([name, text]) => (Object.hasOwn(started.settings as Settings, name) ? [] : text))
 }
 
 function realSettingsOf(started: LabEvent, real: Settings): Settings {

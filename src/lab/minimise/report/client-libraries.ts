@@ -1,8 +1,8 @@
 /** Says how a maintainer installs the libraries that the programs in a bug report's folder import. */
 import { existsSync, readFileSync } from 'node:fs'
 import { dirname, extname, join } from 'node:path'
+import type { NamedFile } from '../../../drivers/named-files.ts'
 import { attempt } from '../../../util/attempt.ts'
-import type { NamedFile } from './named-files.ts'
 
 const SCRIPT_EXTENSIONS = ['.js', '.mjs', '.cjs', '.ts', '.mts']
 const IMPORTED_PACKAGE = /\b(?:from|import|require)[\s(]{0,20}["']((?:@[\w.-]+\/)?\w[\w.-]*)[/"']/g

@@ -3,17 +3,17 @@
 import { mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import { parseDocument, visit } from 'yaml'
-import { addEnvFiles } from '../../../drivers/run-credentials.ts'
+import { filesNamedBy, type LeftOutFile, type NamedFile, type NamedFiles } from '../../../drivers/named-files.ts'
+import { addNamedFiles } from '../../../drivers/run-credentials.ts'
 import type { Credentials } from '../../../protocol/application/credentials.ts'
-import type { FileSyntax } from '../../../protocol/application/file-credentials.ts'
 import { textsIn } from '../../../protocol/application/json-path.ts'
 import { attempt } from '../../../util/attempt.ts'
 import { EnvironmentFailure, systemReasonOf } from '../../../util/io/environment-errors.ts'
+import { isInside } from '../../../util/io/path-containment.ts'
 import { printCommand } from '../../language/command-parts.ts'
 import { readTextFile } from '../../suites/encoding-aware-file.ts'
-import { isInside, labText } from '../printing/lab-text.ts'
+import { labText } from '../printing/lab-text.ts'
 import { manifestOf } from './client-libraries.ts'
-import { filesNamedBy, isProgram, type LeftOutFile, type NamedFile, type NamedFiles } from './named-files.ts'
 import { type BugReportInput, credentialsOfReport, withoutPaths } from './report-text.ts'
 
 export const REPORT_FOLDER = 'bug-report'
@@ -90,10 +90,10 @@ export function reportFolderOf(input: BugReportInput, check: string): ReportFold
   }
 }
 
-/** Adds the credentials of the text files and `.env` files, and then leaves out each binary file that has one. */
-export function withoutUnmaskable({ files, leftOut, envFiles }: NamedFiles, credentials: Credentials): Omit<NamedFiles, 'envFiles'> {
-  addEnvFiles(credentials, envFiles)
-  for (const { path, text } of files) if (text !== null) credentials.addFromFile(text, syntaxOf(path, text))
+/** Leaves out each binary file that has a credential. The files are searched as they are copied, since one may have changed meanwhile. */
+export function withoutUnmaskable(named: NamedFiles, credentials: Credentials): Omit<NamedFiles, 'envFiles'> {
+  const { files, leftOut } = named
+  addNamedFiles(credentials, named)
   const hasCredential = (text: string): boolean => credentials.mask(text) !== text
   const unmaskable = files.filter(({ text, bytes }) => text === null && hasCredential(bytes.toString('latin1')))
   return {
@@ -104,11 +104,6 @@ export function withoutUnmaskable({ files, leftOut, envFiles }: NamedFiles, cred
       ...unmaskable.map(({ path }) => ({ path, why: 'it is binary, and holds a credential' })),
     ],
   }
-}
-
-function syntaxOf(path: string, text: string): FileSyntax {
-  if (path.endsWith('.sh') || /^#!.{0,80}\b(?:ba|da|z)?sh\b/.test(text)) return 'shell'
-  return isProgram(path) || text.startsWith('#!') ? 'program' : 'configuration'
 }
 
 function installCommandsIn(values: unknown): string[] {

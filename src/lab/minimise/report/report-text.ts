@@ -9,7 +9,6 @@ import type { Credentials, Variables } from '../../../protocol/application/crede
 import { attempt } from '../../../util/attempt.ts'
 import { printableOutput } from '../../../util/io/program-output.ts'
 import { Secrets } from '../../../util/secrets.ts'
-import { printCommand } from '../../language/command-parts.ts'
 import type { Recording } from '../recording/recording.ts'
 import type { Violation } from '../violation.ts'
 import type { ReportedLab } from './reported-lab.ts'
@@ -30,10 +29,8 @@ export interface BugReportInput {
 
 export type Mask = (text: string) => string
 
-export function credentialsOfReport({ recording, lab, inherited }: BugReportInput): Credentials {
-  const credentials = credentialsOfRun(inherited, recording)
-  for (const { command } of lab.script.steps) credentials.addFromCommand(printCommand(command))
-  return credentials
+export function credentialsOfReport({ recording, inherited, project }: BugReportInput): Credentials {
+  return credentialsOfRun(inherited, { ...recording, baseDir: project })
 }
 
 /** The returned function also hides the local paths, which name the user. */

@@ -2,10 +2,11 @@
 
 import { readdirSync, readFileSync, realpathSync, statSync } from 'node:fs'
 import { basename, dirname, extname, join, relative, resolve, sep } from 'node:path'
-import { envFilesNamedBy, isEnvFileName } from '../../../protocol/application/env-file-names.ts'
-import { attempt } from '../../../util/attempt.ts'
-import { CERTAIN_NAME } from '../../../util/masking/credential-names.ts'
-import { isInside } from '../printing/lab-text.ts'
+import { envFilesNamedBy, isEnvFileName } from '../protocol/application/env-file-names.ts'
+import type { FileSyntax } from '../protocol/application/file-credentials.ts'
+import { attempt } from '../util/attempt.ts'
+import { isInside } from '../util/io/path-containment.ts'
+import { CERTAIN_NAME } from '../util/masking/credential-names.ts'
 
 export const MAX_FILES = 100
 const MAX_FILE_BYTES = 1024 * 1024
@@ -119,8 +120,13 @@ function whyLeftOut(path: string, realRoots: readonly string[], envFiles: Readon
   return statSync(path).size > MAX_FILE_BYTES ? 'it is larger than 1 MiB' : null
 }
 
-export function isProgram(path: string): boolean {
+function isProgram(path: string): boolean {
   return PROGRAM_EXTENSIONS.includes(extname(path))
+}
+
+export function syntaxOf(path: string, text: string): FileSyntax {
+  if (path.endsWith('.sh') || /^#!.{0,80}\b(?:ba|da|z)?sh\b/.test(text)) return 'shell'
+  return isProgram(path) || text.startsWith('#!') ? 'program' : 'configuration'
 }
 
 function readNamedFile(path: string): NamedFile {
