@@ -11,7 +11,7 @@ import { formatAnswer } from '../language/answers/answer-format.ts'
 import { expectedLinesOf, matchAnswer, matchesEarlierWording, type PrintedAnswer } from '../language/answers/answer-matching.ts'
 import { alternativesOf, isAnyLines } from '../language/answers/expected-line.ts'
 import type { ParsedCommand } from '../language/command-ast.ts'
-import { answerFormatOf, innermostCommand, isDataCommandLine } from '../language/command-classification.ts'
+import { answerFormatOf, innermostCommand, isClientCommand, isDataCommandLine } from '../language/command-classification.ts'
 import { givesVerdict } from '../language/command-effect.ts'
 import { hasCommand } from '../language/commands/command-table.ts'
 import { ALL_COMMANDS, earlierExpectHelp } from '../language/help-text.ts'
@@ -39,7 +39,7 @@ export async function compareAnswer(lab: LabPort, step: LabStep, answer: Answer)
   if (command.name === 'exec' && answer.status !== 'ok' && !namesStatus(step, answer))
     return { ...printed, outcome: 'mismatch', why: `expected ${expected[0]}, got ${first}` }
   const match = matchAnswer(expected, printed)
-  if (match.ok) return { ...printed, outcome: 'match', warning: warningOf(step, answer) }
+  if (match.ok || matchesWhenMasked(lab, step, printed)) return { ...printed, outcome: 'match', warning: warningOf(step, answer) }
   for (const page of [earlierPageOf(lab, command), printed])
     if (page !== null && (await matchesEarlierWording(expected, page, typedData(lab))))
       return { ...printed, outcome: 'earlier-wording', warning: warningOf(step, answer) }
@@ -50,6 +50,14 @@ export async function compareAnswer(lab: LabPort, step: LabStep, answer: Answer)
   const [facts] = expectedLinesOf(printed)
   const isBareStatus = expected.length === 1 && expected[0]?.trim() === answer.status && facts?.startsWith(answer.status) === true
   return { ...printed, outcome: 'mismatch', why: isBareStatus ? `${why}; to accept any sentence after the status, write: ${facts}` : why }
+}
+
+/** The output of `act` and `stderr` is masked already, so a lab that quotes a known value there is compared in its masked form. */
+function matchesWhenMasked({ run: { driver } }: LabPort, { command, expected }: LabStep, printed: PrintedAnswer): boolean {
+  const { secrets } = driver
+  if (secrets === undefined || isClientCommand(innermostCommand(command))) return false
+  const masked = expected.map((line) => secrets.maskAdded(line))
+  return matchAnswer(masked, printed).ok
 }
 
 /** Earlier versions answered a plain `help` with the page that `help all` shows, and had a longer page for `expect`. */

@@ -1,3 +1,5 @@
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { operatedService } from './operated-service.ts'
 
@@ -43,6 +45,14 @@ describe.runIf(process.platform === 'linux')("an operator's commands", () => {
       'act n1 name\nfail no-leader',
     ])
     expect(code, err).toBe(0)
+  })
+
+  test('may print a value of the .env file that the lab expects', async () => {
+    const service = operatedService({ actions: { say: ['echo', 'made orders-eu-7'] } })
+    writeFileSync(join(service.dir, '.env'), 'BUCKET=orders-eu-7\n')
+    const { code, err, suite } = await service.run(['act n1 say\nmade orders-eu-7', 'act n1 say\nmade SECRET', 'act n1 say\nmade orders'])
+    expect([code, suite.cases[0].failedIndex], err).toEqual([1, 2])
+    expect(JSON.stringify(suite)).not.toContain('orders-eu-7')
   })
 
   test('a forbidden line of a log fails the lab', async () => {
