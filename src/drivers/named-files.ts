@@ -1,6 +1,6 @@
 /** Finds the files that a service needs, by following the names in its service file, and in each file that this leads to. */
 
-import { readdirSync, readFileSync, realpathSync, statSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs'
 import { basename, dirname, extname, join, relative, resolve, sep } from 'node:path'
 import { envFilesNamedBy, isEnvFileName } from '../protocol/application/env-file-names.ts'
 import type { FileSyntax } from '../protocol/application/file-credentials.ts'
@@ -118,6 +118,12 @@ function whyLeftOut(path: string, realRoots: readonly string[], envFiles: Readon
   const isSecret = (name: string): boolean => isEnvFileName(name) || (CREDENTIAL_FILE.test(name) && !isProgram(name))
   if (envFiles.has(path) || [basename(path), relative(root, real)].some(isSecret)) return MAY_HOLD_SECRETS
   return statSync(path).size > MAX_FILE_BYTES ? 'it is larger than 1 MiB' : null
+}
+
+/** Several service files may share a program, such as `../redis-cluster/client.mjs`, whose folder then belongs to each of them. */
+export function foldersOfSharedPrograms(serviceDir: string, texts: readonly string[]): string[] {
+  const programs = texts.filter((text) => text.startsWith('../') && isProgram(text)).map((text) => resolve(serviceDir, text))
+  return programs.filter((path) => existsSync(path)).map((path) => dirname(path))
 }
 
 function isProgram(path: string): boolean {

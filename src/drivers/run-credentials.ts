@@ -16,7 +16,7 @@ import { attempt } from '../util/attempt.ts'
 import { systemReasonOf } from '../util/io/environment-errors.ts'
 import { isInside } from '../util/io/path-containment.ts'
 import { decodeText } from '../util/io/text-decoding.ts'
-import { filesNamedBy, type NamedFiles, syntaxOf } from './named-files.ts'
+import { filesNamedBy, foldersOfSharedPrograms, type NamedFiles, syntaxOf } from './named-files.ts'
 
 /** Linux allows 2 MB for the arguments and variables of a program together, by default. */
 const MAX_ENV_FILE_BYTES = 2 * 1024 * 1024
@@ -52,8 +52,9 @@ function filesOfService({ path, compiled }: ModeSource, { labCommands = [], labD
   const ofExec = shellLines.length === 0 ? [] : [{ dir: resolve(labDir), texts: shellLines }]
   const folders = [dirname(path), ...ofExec.map(({ dir }) => dir)]
   const projects = ['.', labDir, baseDir].map((dir) => resolve(dir)).filter((dir) => folders.some((folder) => isInside(dir, folder)))
-  const roots = [...projects, ...folders].filter((dir) => existsSync(dir))
-  const named = filesNamedBy(path, textsIn(parseJson(compiled)), roots, ofExec)
+  const texts = textsIn(parseJson(compiled))
+  const roots = [...projects, ...folders, ...foldersOfSharedPrograms(dirname(path), texts)].filter((dir) => existsSync(dir))
+  const named = filesNamedBy(path, texts, roots, ofExec)
   return { ...named, envFiles: [...new Set([...named.envFiles, ...envFilesIn(dirname(path))])] }
 }
 

@@ -70,6 +70,20 @@ describe.runIf(process.platform === 'linux')('a failure of a service', LONG, () 
     for (const lab of ['.splitbrain/latest/minimal.md', 'kept.md']) expect((await run(copy, `run ${lab}`)).code, lab).toBe(1)
   })
 
+  test('gets a folder with the program that the service shares with another folder', { tags: 'deep' }, async () => {
+    const parent = freshFolder()
+    const dir = join(parent, 'service')
+    cpSync(join(ROOT, 'test/fixtures/forgetful'), join(parent, 'shared'), { recursive: true })
+    cpSync(join(parent, 'shared/service.yaml'), join(dir, 'service.yaml'))
+    writeFileSync(join(dir, 'service.yaml'), readFileSync(join(dir, 'service.yaml'), 'utf8').replaceAll('./store', '../shared/store'))
+    writeFileSync(join(dir, 'lab.md'), LAB)
+    await run(dir, 'run lab.md --minimise')
+    const elsewhere = freshFolder()
+    cpSync(join(realpathSync(join(dir, '.splitbrain/latest')), 'bug-report'), elsewhere, { recursive: true })
+    const { code, err } = await run(elsewhere, 'run minimal.md')
+    expect([code, existsSync(join(elsewhere, 'shared/store.mjs'))], err).toEqual([1, true])
+  })
+
   test('is called a lost write if the final reads miss the write too', { tags: 'deep' }, async (context) => {
     const { dir, folder } = await failedRun(context, LAB.replace('n1\n', 'n1\n> get city timeout=30s\n*\n'))
     expect((await run(dir, 'minimise')).code).toBe(0)

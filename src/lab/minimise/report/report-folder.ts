@@ -3,7 +3,7 @@
 import { mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import { parseDocument, visit } from 'yaml'
-import { filesNamedBy, type LeftOutFile, type NamedFile, type NamedFiles } from '../../../drivers/named-files.ts'
+import { filesNamedBy, foldersOfSharedPrograms, type LeftOutFile, type NamedFile, type NamedFiles } from '../../../drivers/named-files.ts'
 import { addNamedFiles } from '../../../drivers/run-credentials.ts'
 import type { Credentials } from '../../../protocol/application/credentials.ts'
 import { textsIn } from '../../../protocol/application/json-path.ts'
@@ -55,7 +55,8 @@ export function reportFolderOf(input: BugReportInput, check: string): ReportFold
   const shellLines = lab.script.steps.flatMap(({ command }) => (command.name === 'exec' ? printCommand(command) : []))
   const ofExec = shellLines.length === 0 ? [] : [{ dir: project, texts: shellLines }]
   const folders = [serviceDir, ...ofExec.map(({ dir }) => dir)]
-  const roots = folders.map((folder) => (isInside(project, folder) ? project : folder))
+  const ofProject = folders.some((folder) => isInside(project, folder)) ? [project] : []
+  const roots = [...ofProject, ...folders, ...foldersOfSharedPrograms(serviceDir, textsIn(service.values))]
   const credentials = credentialsOfReport(input)
   const { files, leftOut } = withoutUnmaskable(filesNamedBy(source.path, textsIn(service.values), roots, ofExec), credentials)
   const root = [...folders, ...files.map(({ path }) => path)].reduce(commonFolder)
