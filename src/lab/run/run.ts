@@ -61,7 +61,7 @@ import { EventStream } from './recording/event-stream.ts'
 import { HistoryLog } from './recording/history-log.ts'
 import { recordLogSizes } from './recording/log-sizes.ts'
 import { saveMaskedSettings, showsViolation } from './recording/masked-settings.ts'
-import { holdsReplays, type RunFolder, releaseRunFolder, removeRunFolder, runFolderAt } from './recording/run-folder.ts'
+import { type RunFolder, releaseRunFolder, removeRunFolder, runFolderAt } from './recording/run-folder.ts'
 import { RunTimeline } from './recording/run-timeline.ts'
 import { SceneTracker } from './recording/view-model-tracker.ts'
 import { isExcludedByDiskLoss, openRunComponents, type RunComponents, type RunContext } from './run-components.ts'
@@ -423,8 +423,7 @@ export class Run implements RunPort {
     const components = await openRunComponents(this.#context(), this.#closers, signal)
     this.#components = components
     this.dilation?.startReporting()
-    if (this.mode.driver !== undefined && holdsReplays(this.options.baseDir))
-      this.#closers.push(recordLogSizes(this.folder, () => this.clock.nowNs()))
+    if (this.mode.driver !== undefined) this.#closers.push(recordLogSizes(this.folder, () => this.clock.nowNs()))
     const masked = this.credentials.maskedAmong(this.options.settings)
     if (this.mode.driver !== undefined) this.events.listen((event) => showsViolation(event) && this.keepSettingsForShrinking())
     this.events.emit('started', undefined, startedFields(this.options, components, Object.keys(masked)))

@@ -6,7 +6,10 @@ import { maskedLogName } from '../../../util/io/program-output.ts'
 import type { RunFolder } from './run-folder.ts'
 
 export const LOG_SIZES_FILE = 'log-sizes.jsonl'
-const SAMPLE_MS = 50
+const FIRST_SAMPLE_MS = 50
+export const LONGEST_SAMPLE_MS = 800
+/** The interval doubles after this many lines, so that a long run with busy logs adds only about 400 KB an hour. */
+const LINES_PER_INTERVAL = 4_000
 
 export interface LogSizes {
   readonly time: number
@@ -17,17 +20,24 @@ export interface LogSizes {
 /** Returns the function that ends the recording. */
 export function recordLogSizes({ path, nodes }: RunFolder, nowNs: () => number): () => void {
   let written = ''
+  let lines = 0
   const sample = (): void => {
     const logs = readdirSync(nodes).filter((name) => name.endsWith('.log') && !name.endsWith(maskedLogName('')))
     const sizes = Object.fromEntries(logs.map((name) => [basename(name, '.log'), statSync(join(nodes, name)).size]))
     if (JSON.stringify(sizes) === written) return
     written = JSON.stringify(sizes)
+    lines++
     appendFileSync(join(path, LOG_SIZES_FILE), `${JSON.stringify({ time: nowNs(), sizes })}\n`)
   }
-  attempt(sample)
-  const timer = setInterval(() => attempt(sample), SAMPLE_MS).unref()
+  let timer: NodeJS.Timeout
+  const repeat = (): void => {
+    attempt(sample)
+    const intervalMs = FIRST_SAMPLE_MS * 2 ** Math.floor(lines / LINES_PER_INTERVAL)
+    timer = setTimeout(repeat, Math.min(intervalMs, LONGEST_SAMPLE_MS)).unref()
+  }
+  repeat()
   return () => {
-    clearInterval(timer)
+    clearTimeout(timer)
     attempt(sample)
   }
 }

@@ -68,7 +68,7 @@ export function makeReplayBase(base: string): string {
   }
 }
 
-export function holdsReplays(base: string): boolean {
+function holdsReplays(base: string): boolean {
   return basename(base).startsWith(REPLAYS) && baseOfRun(base) !== null
 }
 
