@@ -221,7 +221,7 @@ async function saveAndShow(context: CliContext, folder: string, recording: Recor
   printLines(context.stdout, credentialsOfRun(context.env, recording).mask(lines.join('\n')).split('\n'))
 }
 
-function describeReport({ file, hasFolder, isMasked }: WrittenReport): string {
-  const folder = hasFolder ? `, and the folder ${REPORT_FOLDER} beside it. Read them for secrets first` : ''
+function describeReport({ file, isMasked }: WrittenReport): string {
+  const folder = `, and the folder ${REPORT_FOLDER} beside it. Read them for secrets first`
   return `${displayPath(file)}${folder}${isMasked ? '. Some lines are masked, and the folder may not run without them' : ''}`
 }

@@ -42,7 +42,6 @@ describe.runIf(process.platform === 'linux')('a failure of a service', LONG, () 
       'memory=volatile',
       readFileSync(join(folder, 'minimal.md'), 'utf8'),
       '<b>Oslo',
-      'env: { ADMIN_TOKEN: SECRET }',
       'for SECRET\n',
       'n1   ```\n',
       'n1   # heading',
@@ -51,7 +50,7 @@ describe.runIf(process.platform === 'linux')('a failure of a service', LONG, () 
     expect(prose).not.toMatch(/Oslo|heading/)
     expect([report.includes('hush'), report.includes(realpathSync(dir))]).toEqual([false, false])
 
-    expect(quoted).toMatch(/^n1 +127\.[\d.]+ +127\.[\d.]+$/m)
+    expect(quoted).toMatch(/^addresses +n1 127\.[\d.]+ .*127\.[\d.]+/m)
     expect(quoted).toMatch(/put city .* n1 +ok$/m)
     const lines = [...quoted.matchAll(/^ *([\d.]+) ms {2}(\w+) /gm)]
     const times = lines.map(([, ms]) => Number(ms))
@@ -61,6 +60,7 @@ describe.runIf(process.platform === 'linux')('a failure of a service', LONG, () 
     const elsewhere = freshFolder()
     cpSync(join(folder, 'bug-report'), elsewhere, { recursive: true })
     for (const name of readdirSync(elsewhere)) expect(readFileSync(join(elsewhere, name), 'utf8'), name).not.toContain('hush')
+    expect(readFileSync(join(elsewhere, 'service.yaml'), 'utf8')).toContain('env: { ADMIN_TOKEN: SECRET }')
     expect((await run(elsewhere, 'run minimal.md')).code).toBe(1)
 
     const copy = freshFolder()

@@ -55,6 +55,12 @@ function earliestInHistory(reported: Violation, history: readonly HistoryEvent[]
 }
 
 function noticedMsOf(violation: Violation, events: readonly LabEvent[]): number | undefined {
+  const notice = noticeOf(violation, events)
+  return notice === undefined ? undefined : notice.time / 1e6
+}
+
+/** Returns the event with which the lab noticed a violation while it ran. */
+export function noticeOf(violation: Violation, events: readonly LabEvent[]): LabEvent | undefined {
   const { check, kind } = violation
   const isNotice = (event: LabEvent): boolean => {
     const { type, reason, rule } = event
@@ -63,6 +69,5 @@ function noticedMsOf(violation: Violation, events: readonly LabEvent[]): number 
     if (check === INVARIANTS_CHECK) return type === 'broken' && (rule === undefined || rule === kind)
     return type === 'always' && `always ${rule}` === check
   }
-  const notice = events.find(isNotice)
-  return notice === undefined ? undefined : notice.time / 1e6
+  return events.find(isNotice)
 }

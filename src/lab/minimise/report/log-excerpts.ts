@@ -1,59 +1,59 @@
-/** Reads the lines that a replay's programs logged around its violation. They are raw: the caller masks them. */
-import { existsSync, readSync } from 'node:fs'
-import { join } from 'node:path'
-import { attempt } from '../../../util/attempt.ts'
-import { readFileTail } from '../../../util/io/file-tail.ts'
-import { maskedLogName } from '../../../util/io/program-output.ts'
-import { withOpenFile } from '../../../util/io/with-open-file.ts'
-import { LOG_SIZES_FILE, type LogSizes } from '../../run/recording/log-sizes.ts'
-import { readLines } from '../recording/recording.ts'
+/** Chooses the lines of a log that a bug report quotes: the last ones before the failure, and a crash's stack. */
+import { type FatalLine, signatureOf } from '../../../protocol/fatal-line.ts'
+import type { LogLine, NodeLog } from './node-logs.ts'
 
-const MAX_BYTES = 1_000_000
+/** Of more consecutive lines that differ only in times and numbers, only the last ones are quoted. */
+const MAX_SIMILAR_LINES = 3
+/** Bounds the search for lines that differ. */
+const MAX_SEARCHED_LINES = 5_000
+/** Redis and Valkey print the stack of each thread under a heading such as `8986 valkey-server *`. The star marks the crashed one. */
+const THREAD = /^\d+ \S+( \*)?$/
+/** After the stacks, these servers print statistics and a memory test. */
+const END_OF_STACKS = /^-+ (?:STACK TRACE DONE|REGISTERS|INFO OUTPUT) -+$/
 
-export interface Period {
-  readonly fromNs: number
-  readonly toNs: number
+/** Returns the lines that precede the moments of the failure, the most wanted first. Their order in the log is `at`. */
+export function linesBeforeFailure(log: NodeLog, fatalLine: string | undefined): (LogLine & { readonly at: number })[] {
+  const { lines, cutsNs } = log
+  const ends = cutsNs.map((cutNs) => lines.findLastIndex(({ timeNs }) => timeNs === null || timeNs <= cutNs) + 1)
+  const fatalAt = fatalLine === undefined ? -1 : placeOfFatalLine(lines, fatalLine, ends[0] ?? 0)
+  const ranked = (fatalAt === -1 ? ends : [fatalAt]).flatMap((end) => backwardsFrom(lines, end).map((line, rank) => ({ ...line, rank })))
+  const seen = new Set<number>()
+  return ranked.sort((a, b) => a.rank - b.rank).filter(({ at }) => !seen.has(at) && seen.add(at))
 }
 
-export interface LogExcerpt {
-  /** The process that wrote it. */
-  readonly id: string
-  readonly text: string
-  /** For each line, the time of the first sample that had its end. Absent for a log without samples. */
-  readonly timesNs?: readonly number[]
+/** A server may have survived the same line earlier. Without times, the first one must do, since the finding is the first crash. */
+function placeOfFatalLine(lines: readonly LogLine[], fatalLine: string, end: number): number {
+  const isFatal = ({ text }: LogLine): boolean => text.trim() === fatalLine
+  const noticed = lines[0]?.timeNs === null ? -1 : lines.slice(0, end).findLastIndex(isFatal)
+  return noticed === -1 ? lines.findIndex(isFatal) : noticed
 }
 
-export async function logExcerpts(folder: string, { fromNs, toNs }: Period): Promise<LogExcerpt[]> {
-  const file = join(folder, LOG_SIZES_FILE)
-  const samples = existsSync(file) ? await readLines<LogSizes>(file, () => true) : []
-  const before = (samples.findLast(({ time }) => time <= fromNs) ?? samples[0])?.sizes ?? {}
-  const after = samples.findLast(({ time }) => time <= toNs)?.sizes ?? {}
-  const excerpts = Object.entries(after).map(([id, end]): LogExcerpt => {
-    // Only an application's own copy of its log lacks the tokens that its login has received. It has no times, so its end must do.
-    const masked = join(folder, 'nodes', maskedLogName(id))
-    if (existsSync(masked)) return { id, text: readFileTail(masked, MAX_BYTES) }
-    const { text, ends } = readLinesBetween(join(folder, 'nodes', `${id}.log`), before[id] ?? 0, end)
-    return { id, text, timesNs: timesOf(ends, samples, id) }
+function backwardsFrom(lines: readonly LogLine[], end: number): (LogLine & { readonly at: number })[] {
+  const from = Math.max(0, end - MAX_SEARCHED_LINES)
+  const filled = lines.slice(from, end).flatMap((line, at) => (line.text.trim() === '' ? [] : { ...line, at: from + at }))
+  const runs: { readonly signature: string; readonly lines: typeof filled }[] = []
+  for (const line of filled.toReversed()) {
+    const signature = signatureOf(line.text)
+    const run = runs.at(-1)
+    if (run?.signature === signature) run.lines.push(line)
+    else runs.push({ signature, lines: [line] })
+  }
+  return runs.flatMap(({ lines: similar }) => {
+    const [newestLeftOut, ...older] = similar.slice(MAX_SIMILAR_LINES)
+    if (newestLeftOut === undefined || older.length === 0) return similar
+    return [...similar.slice(0, MAX_SIMILAR_LINES), { ...newestLeftOut, text: `… ${older.length + 1} lines like the next` }]
   })
-  return excerpts.filter(({ text }) => text.trim() !== '')
 }
 
-function timesOf(ends: readonly number[], samples: readonly LogSizes[], id: string): number[] {
-  let at = 0
-  return ends.map((end) => {
-    while (at < samples.length - 1 && (samples[at]?.sizes[id] ?? 0) < end) at++
-    return samples[at]?.time ?? 0
-  })
-}
-
-/** Returns whole lines only, since a secret that is cut may escape its mask. `ends` has the offset in the file after each line. */
-function readLinesBetween(file: string, from: number, to: number): { readonly text: string; readonly ends: readonly number[] } {
-  // The byte before the first line tells whether that line is whole.
-  const start = Math.max(0, from - 1, to - MAX_BYTES)
-  const buffer = Buffer.alloc(Math.max(0, to - start))
-  attempt(() => withOpenFile(file, 'r', (fd) => readSync(fd, buffer, 0, buffer.length, start)))
-  const first = start === 0 ? 0 : buffer.indexOf('\n') + 1
-  const ends: number[] = []
-  for (let at = buffer.indexOf('\n', first); at !== -1; at = buffer.indexOf('\n', at + 1)) ends.push(start + at + 1)
-  return { text: buffer.toString('utf8', first, buffer.lastIndexOf('\n') + 1), ends }
+/** Returns the fatal line and what follows it, without empty lines and the stacks of threads that did not crash. */
+export function stackOf({ line, excerpt }: FatalLine): string[] {
+  const all = excerpt.split('\n')
+  const fatalAt = all.findIndex((text) => text.trim() === line)
+  const following = all.slice(Math.max(0, fatalAt))
+  const end = following.findIndex((text) => END_OF_STACKS.test(text))
+  const paragraphs = (end === -1 ? following : following.slice(0, end)).join('\n').split(/\n{2,}/)
+  const threads = paragraphs.map((text) => THREAD.exec(text.split('\n', 1)[0] ?? ''))
+  const isMarked = threads.some((thread) => thread?.[1] !== undefined)
+  const kept = paragraphs.filter((_, at) => !isMarked || threads[at] === null || threads[at]?.[1] !== undefined)
+  return kept.flatMap((text) => text.split('\n')).filter((text) => text.trim() !== '')
 }

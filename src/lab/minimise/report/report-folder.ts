@@ -38,7 +38,6 @@ export interface ReportFolder {
   readonly install: readonly string[]
   readonly labFile: string
   readonly labText: string
-  readonly serviceText: string
   /** The run's credentials, and those found in the copied files, which a log may repeat. */
   readonly credentials: Credentials
 }
@@ -86,7 +85,6 @@ export function reportFolderOf(input: BugReportInput, check: string): ReportFold
     install: installCommandsIn(service.values),
     labFile: ofLab.path,
     labText: ofLab.content,
-    serviceText: ofService.content,
     credentials,
   }
 }
@@ -128,7 +126,7 @@ function withoutComments(yaml: string, edit = (value: string) => value): { reado
 }
 
 /** Replaces the folder of an earlier shrinking. */
-export function writeReportFolder(folder: string, { files }: ReportFolder): void {
+export function writeReportFolder(folder: string, { files }: Pick<ReportFolder, 'files'>): void {
   try {
     rmSync(folder, { recursive: true, force: true })
     for (const { path, content, isExecutable } of files) {

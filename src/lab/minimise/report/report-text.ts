@@ -52,6 +52,11 @@ function withoutPath(text: string, path: string, name: string): string {
   return text.replaceAll(path, (found, at: number) => (isInName(at - 1) || isInName(at + found.length) ? found : name))
 }
 
+/** Masks the lines together, since a secret may have several. */
+export function maskedLines(lines: readonly string[], mask: Mask): string[] {
+  return lines.length === 0 ? [] : mask(lines.join('\n')).split('\n')
+}
+
 export function block(lines: readonly string[], mask: Mask, language = 'text'): string {
   return codeBlock(mask(lines.join('\n')), language)
 }

@@ -1,4 +1,4 @@
-/** Merges the events, the operations of the proof and the lines of the logs into the time line of a bug report. */
+/** Makes the lines of a bug report's time line from the events, the actions, the requests and the logs of a run. */
 
 import { join } from 'node:path'
 import { clientNameOf } from '../../../checkers/explain/value-format.ts'
@@ -8,76 +8,59 @@ import type { HistoryEvent } from '../../../history/event-types.ts'
 import { isFinalRead } from '../../../history/final-reads.ts'
 import { pairOperations } from '../../../history/operation-pairing.ts'
 import { isUserClient } from '../../../protocol/endpoint-ids.ts'
-import { fatalLineOf } from '../../../protocol/fatal-line.ts'
 import { readLines } from '../recording/recording.ts'
-import { type LogExcerpt, logExcerpts, type Period } from './log-excerpts.ts'
-import { codeBlock, type Mask } from './report-text.ts'
+import type { RunRecord } from './failure-site.ts'
+import type { LogLine, NodeLog } from './node-logs.ts'
+import type { Action } from './recorded-actions.ts'
+import type { Mask } from './report-text.ts'
 
-export const TOLD_EVENTS = ['fault', 'undone', 'node', 'exit', 'broken', 'always', 'command']
-/** The time before the first fault or operation that matters, and after the last, from which logs are quoted. */
-const MARGIN_NS = 500_000_000
-/** GitHub takes 65,536 characters for an issue. These bounds keep the logs of a usual cluster well below that. */
-const MAX_LOG_LINES = 150
-const MIN_LINES_OF_LOG = 10
-const MAX_LAB_LINES = 40
-const MAX_LINE_CHARACTERS = 300
+const FAULT_EVENTS = ['fault', 'undone']
+const OTHER_EVENTS = ['node', 'exit', 'broken', 'always', 'health']
+export const TOLD_EVENTS = [...FAULT_EVENTS, ...OTHER_EVENTS]
 
-/** One line of the time line, whose `text` is already masked. */
-interface Entry {
+/** One entry of the time line, whose `text` is already masked. */
+export interface Entry {
   readonly timeNs: number
   readonly source: string
   readonly text: string
 }
 
-export async function timeLineSections(
+/** The entries of each kind are in the order of their times. */
+export interface TimeLine {
+  readonly faults: readonly Entry[]
+  readonly actions: readonly (Entry & { readonly action: Action })[]
+  readonly requests: readonly Entry[]
+  readonly others: readonly Entry[]
+  readonly logs: readonly NodeLog[]
+}
+
+export async function timeLineOf(
   folder: string,
+  { events, actions }: RunRecord,
   witness: readonly HistoryEvent[],
-  events: readonly LabEvent[],
+  logs: readonly NodeLog[],
   mask: Mask,
-): Promise<string[]> {
-  const period = periodOf(witness, events)
-  const logs = await logExcerpts(folder, period)
-  const maxLines = Math.max(MIN_LINES_OF_LOG, Math.floor(MAX_LOG_LINES / logs.length))
-  const linesOf = (log: LogExcerpt): Entry[] => shortened(logEntries(log, mask), maxLines)
-  const timed = logs.filter(({ timesNs }) => timesNs !== undefined)
-  const entries = [
-    ...shortened(eventEntries(events, period, witness.length > 0, mask), MAX_LAB_LINES),
-    ...shortened(operationEntries(await withTypedRequests(folder, witness), mask), MAX_LAB_LINES),
-    ...timed.flatMap(linesOf),
-  ]
-  const about =
-    'The source of a line is the lab, a client, or the log of a node. A command stands at its beginning, and a request at its answer. A line of a log stands where the lab noticed it, which is later on a busy machine.'
-  const untimed = logs.filter((log) => !timed.includes(log))
-  return [
-    ...(entries.length === 0 ? [] : ['## Time line', about, codeBlock(formatEntries(entries))]),
-    ...untimed.flatMap((log) => [`## Log of ${log.id}`, codeBlock(textOf(linesOf(log)))]),
-  ]
+): Promise<TimeLine> {
+  // The live check knows only a part of the history, so its text is left out where the proof has the whole.
+  const isTold = ({ type, which }: LabEvent): boolean => which !== 'predicted' && !(type === 'broken' && witness.length > 0)
+  const entriesOf = (types: readonly string[]): Entry[] =>
+    inOrder(events.flatMap((event) => (types.includes(event.type) && isTold(event) ? eventEntries(event, mask) : [])))
+  return {
+    faults: entriesOf(FAULT_EVENTS),
+    actions: actions.map((action) => ({ timeNs: action.beginNs, source: 'lab', text: mask(describeAction(action)), action })),
+    requests: inOrder(operationEntries(await withTypedRequests(folder, witness), mask)),
+    others: entriesOf(OTHER_EVENTS),
+    logs,
+  }
 }
 
-/** Returns the time from the first fault or operation of the proof until the violation, or until the repair that follows it. */
-function periodOf(witness: readonly HistoryEvent[], events: readonly LabEvent[]): Period {
-  const ofWitness = witness.map(({ time }) => time)
-  const noticed =
-    events.find((event) => fatalLineOf(event) !== undefined) ??
-    events.find(({ type, reason }) => type === 'broken' || type === 'always' || reason === 'crashed')
-  const violatedNs = ofWitness.at(-1) ?? noticed?.time ?? events.at(-1)?.time ?? 0
-  const fromNs = Math.min(
-    ofWitness[0] ?? violatedNs,
-    events.find(({ type, isOfOperator }) => type === 'fault' || isOfOperator === true)?.time ?? violatedNs,
-  )
-  // A deposed leader discards its writes when it rejoins.
-  const toNs = events.find(({ type, time }) => type === 'undone' && time > violatedNs)?.time ?? violatedNs
-  return { fromNs: fromNs - MARGIN_NS, toNs: toNs + MARGIN_NS }
+function eventEntries({ time, beganNs = time, text, command }: LabEvent, mask: Mask): Entry[] {
+  const told = text ?? command
+  return told === undefined ? [] : [{ timeNs: Number(beganNs), source: 'lab', text: mask(String(told)) }]
 }
 
-/** The live check knows only a part of the history, so its text is left out where the proof has the whole. */
-function eventEntries(events: readonly LabEvent[], { fromNs, toNs }: Period, hasProof: boolean, mask: Mask): Entry[] {
-  return events.flatMap(({ time, beganNs = time, type, text, command, isOfOperator }) => {
-    if (type === 'command' && isOfOperator !== true) return []
-    const told = text ?? command
-    const isLeftOut = type === 'started' || (type === 'broken' && hasProof) || time < fromNs || time > toNs
-    return isLeftOut || told === undefined ? [] : { timeNs: Number(beganNs), source: 'lab', text: mask(String(told)) }
-  })
+function describeAction({ command, beginNs, endNs, output }: Action): string {
+  return `${command} (${Math.round((endNs - beginNs) / 1e6)} ms): ${output}`
 }
 
 /** Adds the requests that the lab's own commands sent. Those of a load would drown the rest. */
@@ -95,29 +78,24 @@ function operationEntries(history: readonly HistoryEvent[], mask: Mask): Entry[]
   })
 }
 
-/** The log is masked as a whole, since a secret may have several lines. */
-function logEntries({ id, text, timesNs = [] }: LogExcerpt, mask: Mask): Entry[] {
-  const lines = mask(text).trimEnd().split('\n')
-  return lines.map((line, at) => ({ timeNs: timesNs[at] ?? 0, source: id, text: line }))
+/** Leaves out the lines without a time. */
+export function logEntries(id: string, lines: readonly LogLine[]): Entry[] {
+  return lines.flatMap(({ text, timeNs }) => (timeNs === null ? [] : { timeNs, source: id, text }))
 }
 
-/** Keeps the first and the last entries. */
-function shortened(entries: readonly Entry[], maxLines: number): Entry[] {
-  const half = Math.floor(maxLines / 2)
-  const gap = entries.slice(half, half + 1).map((first) => ({ ...first, text: `… ${entries.length - 2 * half} more lines` }))
-  const kept = entries.length <= maxLines ? entries : [...entries.slice(0, half), ...gap, ...entries.slice(-half)]
-  const cut = (text: string): string => (text.length > MAX_LINE_CHARACTERS ? `${text.slice(0, MAX_LINE_CHARACTERS)}…` : text)
-  return kept.map((entry) => ({ ...entry, text: cut(entry.text) }))
+export function allEntries({ faults, actions, requests, others, logs }: TimeLine): Entry[] {
+  return [...faults, ...actions, ...requests, ...others, ...logs.flatMap(({ id, lines }) => logEntries(id, lines))]
 }
 
-function textOf(entries: readonly Entry[]): string {
-  return entries.map(({ text }) => text).join('\n')
+/** Returns one line for each line of each entry, in the order of their times. */
+export function formatEntries(entries: readonly Entry[]): string[] {
+  const width = entries.reduce((most, { source }) => Math.max(most, source.length), 0)
+  return inOrder(entries).flatMap(({ timeNs, source, text }) => {
+    const head = `${(timeNs / 1e6).toFixed(1).padStart(8)} ms  ${source.padEnd(width)}  `
+    return text.split('\n').map((line, at) => (at === 0 ? head : ' '.repeat(head.length + 2)) + line)
+  })
 }
 
-function formatEntries(entries: readonly Entry[]): string {
-  const width = Math.max(...entries.map(({ source }) => source.length))
-  const format = ({ timeNs, source, text }: Entry): string =>
-    `${(timeNs / 1e6).toFixed(1).padStart(8)} ms  ${source.padEnd(width)}  ${text}`
-  const inOrder = entries.toSorted((a, b) => a.timeNs - b.timeNs)
-  return inOrder.map(format).join('\n')
+function inOrder(entries: readonly Entry[]): Entry[] {
+  return entries.toSorted((a, b) => a.timeNs - b.timeNs)
 }

@@ -8,7 +8,7 @@ import { baseOfRun } from '../../run/recording/run-folder.ts'
 import { distinctViolations, findingKey } from '../findings.ts'
 import { labText } from '../printing/lab-text.ts'
 import type { Recording } from '../recording/recording.ts'
-import { violationsOf } from '../violation.ts'
+import { type Violation, violationsOf } from '../violation.ts'
 import { bugReport } from './bug-report.ts'
 import { findingOf } from './finding.ts'
 import { REPORT_FOLDER, reportFolderOf, writeReportFolder } from './report-folder.ts'
@@ -17,8 +17,7 @@ import type { ReportedLab } from './reported-lab.ts'
 
 export interface WrittenReport {
   readonly file: string
-  readonly hasFolder: boolean
-  /** Whether a file of that folder has lost a line to a mask. */
+  /** Whether a file of the report's folder has lost a line to a mask. */
   readonly isMasked: boolean
   readonly labText: string
   readonly project: string
@@ -29,13 +28,15 @@ export async function writeReport(runFolder: string, recording: Recording, lab: 
   const project = recording.labDir ?? projectOf(runFolder, recording)
   const text = labText(lab.script, recording, { check: finding.check, project }) ?? ''
   const all = distinctViolations(recording.result === null ? [] : violationsOf(recording.result))
-  const others = all.filter((other) => findingKey(other) !== findingKey(lab.violation))
+  const isOther = (other: Violation): boolean => findingKey(other) !== findingKey(lab.violation) && other.why !== finding.why
+  const others = all.filter(isOther)
   const input = { recording, lab, labText: text, project, inherited, runFolder, others }
   const attached = reportFolderOf(input, finding.check)
-  if (attached !== null) writeReportFolder(join(runFolder, REPORT_FOLDER), attached)
+  const report = await bugReport(input, finding, attached)
+  writeReportFolder(join(runFolder, REPORT_FOLDER), report)
   const file = join(runFolder, BUG_REPORT_FILE)
-  writeFileAtomically(file, await bugReport(input, finding, attached))
-  return { file, hasFolder: attached !== null, isMasked: attached?.files.some(({ isMasked }) => isMasked) === true, labText: text, project }
+  writeFileAtomically(file, report.text)
+  return { file, isMasked: report.files.some(({ isMasked }) => isMasked), labText: text, project }
 }
 
 /** Returns the folder to which the lab's paths are relative: that of the runs if it holds the user's files, and else the current one. */

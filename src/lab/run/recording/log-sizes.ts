@@ -8,7 +8,7 @@ import type { RunFolder } from './run-folder.ts'
 export const LOG_SIZES_FILE = 'log-sizes.jsonl'
 const FIRST_SAMPLE_MS = 50
 export const LONGEST_SAMPLE_MS = 800
-/** The interval doubles after this many lines, so that a long run with busy logs adds only about 400 KB an hour. */
+/** The interval doubles after this many lines. At the longest, busy logs of three nodes add about 300 KB an hour to the file. */
 const LINES_PER_INTERVAL = 4_000
 
 export interface LogSizes {

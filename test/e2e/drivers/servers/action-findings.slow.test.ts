@@ -18,7 +18,10 @@ describe.runIf(process.platform === 'linux')('a service with actions', () => {
     const report = readFileSync(resolve(dir, suite.folder, 'bug-report.md'), 'utf8')
     expect(report.split('\n')[3]).toContain(ASSERTION)
     expect(report).toMatch(/at recover .*server\.mjs/)
-    expect(report).toMatch(/^> act n\d compact other=n\d number=\d+ &$/m)
+    expect(report).toMatch(/ lab +act n\d compact other=n\d number=\d+ /)
+    expect(report).toMatch(/ n\d +CRITICAL: compacting/)
+    const lab = readFileSync(resolve(dir, suite.folder, 'bug-report/original.md'), 'utf8')
+    expect(lab).toMatch(/^> act n\d compact other=n\d number=\d+ &$/m)
   })
 
   test('has all files of its lab in the folder, no secret, and no bug where a program is missing', async () => {
