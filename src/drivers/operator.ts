@@ -3,8 +3,11 @@ import type { EndpointId } from '../protocol/machine.ts'
 
 export type MemberChange = 'leave' | 'join'
 
+/** The name of the command that completes a `join` once the node runs. No action has a space in its name. */
+export const AFTER_START = 'join after-start'
+
 export interface ActionRequest {
-  /** An action, or a `MemberChange`. */
+  /** An action, a `MemberChange`, or `AFTER_START`. */
   readonly name: string
   readonly node: EndpointId
   readonly other: EndpointId
@@ -19,7 +22,7 @@ export interface ActionCall extends ActionRequest {
 }
 
 export interface ActionExit {
-  /** Null if the program was killed: at its time limit, by the signal, or with its node. */
+  /** Null if the program was killed: at its time limit, by the signal, or at the end of the run. */
   readonly code: number | null
   /** Without secrets. */
   readonly output: string

@@ -13,14 +13,15 @@ interface Entry {
 /** An option that this many commands have is explained once, at the top of the page. */
 const MIN_COMMANDS_OF_SHARED_OPTION = 4
 
-export function commandsReference(modes: readonly Mode[], paperModes: readonly Mode[]): string {
+export function commandsReference(modes: readonly Mode[], paperModes: readonly Mode[], service: Mode): string {
   const entries = modes.flatMap((mode) => commandsOf(mode).map((spec): Entry => ({ mode: mode.name, spec })))
   const sharedOptions = [...optionsOf(entries)].filter(
     ([, users]) => new Set(users.map(({ spec }) => spec.name)).size >= MIN_COMMANDS_OF_SHARED_OPTION,
   )
   const shared = new Set(sharedOptions.map(([option]) => option))
   const sharedRows = sharedOptions.map(([option, users]) => `${option}${modeNote(users, entries)}`)
-  const commands = [...groupBy(entries, ({ spec }) => [spec.name])]
+  const ofService = commandsOf(service).flatMap((spec) => (spec.group === 'members' ? { mode: service.name, spec } : []))
+  const commands = [...groupBy([...entries, ...ofService], ({ spec }) => [spec.name])]
   const groups = COMMAND_GROUPS.flatMap((group) => [
     `## ${capitalised(group)}`,
     ...commands.filter(([, own]) => own[0]?.spec.group === group).map(([name, own]) => section(name, own, entries, shared)),

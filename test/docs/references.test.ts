@@ -16,11 +16,13 @@ const load = (names: readonly string[]) => Promise.all(names.map((name) => loadM
 const raft = await loadMode('raft')
 const others = await load(['dynamo', 'primary', 'sharded', 'jobs', 'maelstrom', 'etcd', 'redis', 'postgres'])
 const paperModes = await load(['nfs', 'memcache', 'bayou', 'borg', 'gfs', 'chord', 'pbft', 'bitcoin'])
+// Only a service file gives a mode `act`, and its own `leave` and `join`.
+const service = { ...(await loadMode(resolve('test/docs/service.yaml'))), name: 'a service file' }
 
 test.each([
   ['bugs', bugsReference([...modes.values()])],
   ['cli', cliReference(raft)],
-  ['commands', commandsReference([raft, ...others], paperModes)],
+  ['commands', commandsReference([raft, ...others], paperModes, service)],
   ['settings', settingsReference(raft, others, paperModes)],
 ])('docs/reference/%s.md is current; if not, run npm run docs', async (name, generated) => {
   const path = resolve(`docs/reference/${name}.md`)

@@ -65,6 +65,8 @@ export interface RunOptions {
   readonly timeoutMs?: number
   /** Resolves whatever the exit code is, and keeps the output out of the member's log. For a program that answers a question. */
   readonly isQuery?: boolean
+  /** Set if a kill of the member spares the program, like an operator's tool on another machine. */
+  readonly outlivesMember?: boolean
   /** Kills the program. */
   readonly signal?: AbortSignal
 }

@@ -30,7 +30,8 @@ export function subjectsOf(command: CommandTemplate): string[] {
 
 /** Returns the commands of a role's actions, `leave` and `join`. */
 export function operatorCommandsOf({ actions, memberChanges }: RoleSpec): CommandTemplate[] {
-  return Object.values({ ...actions, ...memberChanges }).map(({ command }) => command)
+  const specs = [...Object.values({ ...actions, ...memberChanges }), memberChanges?.join.afterStart]
+  return specs.flatMap((spec) => (spec === undefined ? [] : [spec.command]))
 }
 
 /** Returns the highest number of a node that such a command names, as `{n2.real}` does; 0 if none does. */

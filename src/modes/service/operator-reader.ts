@@ -13,8 +13,8 @@ const RECOVERS = 'true, false, or a duration with its unit, such as 2m, of at mo
 export function readOperator(fields: ReadonlyMap<string, Field>, scope: Scope): Pick<RoleSpec, 'actions' | 'memberChanges'> {
   const optional = optionalKeys(fields)
   const actions = optional('actions', (field) => readActions(field, scope))
-  const leave = optional('leave', (field) => readMemberChange(field, scope))
-  const join = optional('join', (field) => readMemberChange(field, scope))
+  const leave = optional('leave', (field) => readMemberChange(field, scope, []))
+  const join = optional('join', (field) => readJoin(field, scope))
   if (join === null) fields.get('leave')?.fail('a node that has left must be able to return. Add the key "join"')
   if (leave === null) fields.get('join')?.fail('only a node that has left can join. Add the key "leave"')
   return { ...(actions && { actions }), ...(leave && join && { memberChanges: { leave, join } }) }
@@ -60,8 +60,16 @@ function readAction(field: Field, scope: Scope, furtherKeys: readonly string[]):
   }
 }
 
-function readMemberChange(field: Field, scope: Scope): MemberChangeSpec {
-  const action = readAction(field, scope, ['while'])
+function readJoin(field: Field, scope: Scope): MemberChangeSpec {
+  const join = readMemberChange(field, scope, ['after-start'])
+  const second = field.hasKeys ? field.map(EXPECTED).get('after-start') : undefined
+  if (second === undefined) return join
+  if (join.needsServer) second.fail('with after-start, the command of "run" comes before the start. Remove "while: running"')
+  return { ...join, afterStart: { command: readCommand(second, scope), withinMs: join.withinMs } }
+}
+
+function readMemberChange(field: Field, scope: Scope, furtherKeys: readonly string[]): MemberChangeSpec {
+  const action = readAction(field, scope, ['while', ...furtherKeys])
   const state = field.hasKeys ? field.map(EXPECTED).get('while') : undefined
   const word = state?.text('running or stopped').toLowerCase()
   if (word !== 'running' && word !== 'stopped') state?.fail(`${state.label} takes running or stopped`)

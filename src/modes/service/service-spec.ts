@@ -47,6 +47,8 @@ export interface ActionSpec {
 export interface MemberChangeSpec extends ActionSpec {
   /** Whether the node's server runs during the command. */
   readonly needsServer: boolean
+  /** For `join`: a second command, which runs once the server does. */
+  readonly afterStart?: ActionSpec
 }
 
 /** How to run and ask the nodes of one role. */

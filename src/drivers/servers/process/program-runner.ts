@@ -33,6 +33,8 @@ export interface RunningProgram {
 
 export interface StartOptions {
   readonly isQuery?: boolean
+  /** Whether `programsOf` leaves it out, so that a kill of its member spares it. */
+  readonly outlivesMember?: boolean
   /** Whether the id is that of a client. The program then runs as the lab's own user, and has no log. */
   readonly isClient?: boolean
   /** Whether it is the user's application. That runs as the lab's own user too, and may listen on any address. */
@@ -74,7 +76,7 @@ const FOREIGN_CONFIGURATION = /^(ETCD_|PG[A-Z])/
 export class ProgramRunner {
   readonly #options: ProgramRunnerOptions
   readonly #logs = new Map<EndpointId, BoundedLog>()
-  readonly #running = new Map<RunningProgram, EndpointId>()
+  readonly #running = new Map<RunningProgram, EndpointId | null>()
   readonly #mainPids = new Map<EndpointId, number>()
   /** Whether programs can be tagged. If not, a descendant is found only for as long as its parent lives. */
   readonly #canTag: Promise<boolean>
@@ -111,6 +113,7 @@ export class ProgramRunner {
     command: Command,
     {
       isQuery = false,
+      outlivesMember = false,
       isClient = false,
       isApplication = false,
       label = null,
@@ -186,7 +189,7 @@ export class ProgramRunner {
     }
     const exited = new Promise<ProgramExit>((resolve) => child.once('exit', (code, signal) => resolve(finish(code, signal))))
     const program: RunningProgram = { pid, tree, exited, output: () => tails.output }
-    this.#running.set(program, id)
+    this.#running.set(program, outlivesMember ? null : id)
     return program
   }
 
@@ -194,10 +197,10 @@ export class ProgramRunner {
   async run(
     id: EndpointId,
     command: Command,
-    { timeoutMs = TOOL_TIMEOUT_MS, isQuery = false, signal }: RunOptions = {},
+    { timeoutMs = TOOL_TIMEOUT_MS, isQuery = false, outlivesMember = false, signal }: RunOptions = {},
   ): Promise<CommandResult> {
     const endToolRun = this.#options.relay.shortConnections.addToolRun()
-    const program = await this.start(id, command, { isQuery }).catch((error: unknown) => {
+    const program = await this.start(id, command, { isQuery, outlivesMember }).catch((error: unknown) => {
       endToolRun()
       throw error
     })

@@ -3,7 +3,7 @@ import { subjectsOf } from '../../../modes/service/action-traits.ts'
 import type { ActionSpec } from '../../../modes/service/service-spec.ts'
 import { assert } from '../../../protocol/assert.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
-import type { Operator } from '../../operator.ts'
+import { AFTER_START, type Operator } from '../../operator.ts'
 import type { ServerHost } from '../types.ts'
 import type { ServiceTemplates } from './service-templates.ts'
 
@@ -11,7 +11,7 @@ import type { ServiceTemplates } from './service-templates.ts'
 export function serviceOperator(host: ServerHost, templates: ServiceTemplates, provision: (id: EndpointId) => Promise<void>): Operator {
   const specOf = (name: string, id: EndpointId): ActionSpec | undefined => {
     const { actions, memberChanges } = templates.roleOf(id)
-    return new Map(Object.entries({ ...actions, ...memberChanges })).get(name)
+    return new Map(Object.entries({ ...actions, ...memberChanges, [AFTER_START]: memberChanges?.join.afterStart })).get(name)
   }
   return {
     absent: new Map(),
@@ -23,7 +23,8 @@ export function serviceOperator(host: ServerHost, templates: ServiceTemplates, p
       const spec = specOf(request.name, request.node)
       assert(spec !== undefined, 'the lab runs an action only at a node that has it')
       const command = templates.actionCommand(spec.command, request)
-      const { code, output } = await host.run(request.node, command, { isQuery: true, timeoutMs: spec.withinMs, signal })
+      const options = { isQuery: true, outlivesMember: true, timeoutMs: spec.withinMs, signal }
+      const { code, output } = await host.run(request.node, command, options)
       return { code, output: host.secrets.mask(output) }
     },
     async reset(id) {

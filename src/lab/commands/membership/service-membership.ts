@@ -2,7 +2,7 @@
  * Executes `leave` and `join` with the commands of a service file. A node loses its data only after its `leave` has succeeded, since a
  * member that forgets its votes may break any guarantee.
  */
-import type { MemberChange } from '../../../drivers/operator.ts'
+import { AFTER_START, type MemberChange } from '../../../drivers/operator.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { LinkedAbortSignal } from '../../../util/io/linked-abort-signal.ts'
 import type { MembershipCommand } from '../../language/command-ast.ts'
@@ -50,7 +50,7 @@ export async function executeServiceMembership(scope: CommandScope, command: Mem
   })
 }
 
-/** Resolves to null on success, as the two functions below do. */
+/** Resolves to null on success, as the functions below do. */
 async function leave(change: Change): Promise<CommandOutcome | null> {
   const { run, node } = change
   const operator = operatorOf(run)
@@ -71,21 +71,26 @@ async function join(change: Change): Promise<CommandOutcome | null> {
   if (!operator.absent.has(node)) throw new Refusal(`${node} is a member already. Only a node that has left can join`)
   const unfinished = operator.absent.get(node) === 'leaving' ? await leave(change) : null
   if (unfinished !== null) return unfinished
-  const start = (): Promise<void> => run.turns.runExclusive([node], () => addNode(run, node))
+  const failure = await admit(change)
+  if (failure === null) operator.absent.delete(node)
+  else await stopNode(change)
+  return failure
+}
+
+/** Starts the node, with the commands that the file has before and after the start. */
+async function admit(change: Change): Promise<CommandOutcome | null> {
+  const { run, node } = change
+  const operator = operatorOf(run)
   const startsFirst = operator.needsServer('join', node)
-  if (startsFirst) await start()
-  const failure = await repeat('join', change)
-  if (failure !== null) {
-    await stopNode(change)
-    return failure
-  }
-  if (!startsFirst) await start()
-  operator.absent.delete(node)
-  return null
+  const failure = startsFirst ? null : await repeat('join', change)
+  if (failure !== null) return failure
+  await run.turns.runExclusive([node], () => addNode(run, node))
+  if (startsFirst) return repeat('join', change)
+  return operator.nodesWith(AFTER_START).includes(node) ? repeat(AFTER_START, change) : null
 }
 
 /** Servers refuse a change of members during an election or another change, so an operator tries again. */
-async function repeat(name: MemberChange, { run, node, other, signal }: Change): Promise<CommandOutcome | null> {
+async function repeat(name: MemberChange | typeof AFTER_START, { run, node, other, signal }: Change): Promise<CommandOutcome | null> {
   let why = 'no other member runs'
   for (let tries = 0; !signal.aborted; tries++) {
     const peers = runningPeers(run, node)

@@ -15,7 +15,8 @@ export function actionCommands(mode: Mode): CommandDefinition[] {
       effect: 'action',
       isHostWork: true,
       usage: ['act S ACTION [other=S] [number=N] [key=K]'],
-      help: `runs an action of the service file for one node: ${actions.join(', ')}`,
+      help: 'runs an action of the service file for one node',
+      terms: { ACTION: actions.join(', ') },
       examples: [`act n1 ${actions[0]}`, `act n1 ${actions[0]} other=n3 number=7`],
       args: [{ kind: 'node' }, { kind: 'word', choices: actions }],
       options: [
