@@ -14,6 +14,8 @@ import { announceWait } from './final-reads.ts'
 
 /** The pause after an action has failed with all its nodes. */
 const PAUSE_MS = 500
+/** On a machine that keeps stalling, the check gives up after this many times its limit. */
+const MAX_LIMITS_WITH_STALLS = 2
 const MAX_QUOTED_TRIES = 3
 const MAX_QUOTED_CHARACTERS = 300
 const OPT_OUT = 'If it may take longer or need not succeed again, give it "recovers: 2m" or "recovers: false" in the service file'
@@ -92,8 +94,9 @@ async function verdictIfOverdue({ run, session }: Scope, trial: ActionTrial, fro
   const nodes = trial.openNodes.join(' ')
   const facts = `"${name}" failed at ${nodes} in all ${plural(failures.length, 'run')} of ${Math.round(waitedMs / 1000)} s without a fault`
   const before = `${successesOf(earlier).length} of ${plural(earlier.length, 'run')}`
-  if (lost?.isStarved === true) return nothingJudged(`${facts}, but the machine stalled for ${Math.round(lost.stalledMs / 1000)} s of them`)
-  if (waitedMs - (lost?.stalledMs ?? 0) < limitMs) return null
+  const stalledMs = lost?.stalledMs ?? 0
+  const isHindered = lost?.isStarved === true || waitedMs - stalledMs < limitMs
+  if (isHindered && waitedMs < MAX_LIMITS_WITH_STALLS * limitMs) return null
   const damaged = [...run.damaged.keys()]
   if (damaged.length > 0) return nothingJudged(`${facts}, but the lab has damaged the files of ${damaged.join(' ')}`)
   if (trial.mayBeChance) {
@@ -101,6 +104,7 @@ async function verdictIfOverdue({ run, session }: Scope, trial: ActionTrial, fro
     session.warn({ code: 'action-rarely-succeeded', message })
     return nothingJudged(`${facts}, which may be chance. Its last answers: ${quoted(failures)}`)
   }
+  if (isHindered) return nothingJudged(`${facts}, but the machine stalled for ${Math.round(stalledMs / 1000)} s of them`)
   const why = `${facts}, although it had succeeded in ${before} before. Its last answers: ${quoted(failures)}`
   return { verdict: 'invalid', kind: name, why, notes: [OPT_OUT], witness: [], operations: 0, open: 0 }
 }

@@ -11,6 +11,8 @@ import type { Run } from '../../run/run.ts'
 import { type ActionRecord, longestRefusalMs, mayBeChance, recordOf, successesOf } from './action-record.ts'
 
 const LEAST_MS = 30_000
+/** A server may refuse to move data while an earlier move goes on. Garage 2.2 did so for up to 38 s, with a few hundred keys. */
+const LEAST_MS_OF_MOVE = 120_000
 /** As for the clients' recovery: one timeout may end dead connections, and two more may pass in an election. */
 const FAILOVERS = 3
 /** A run that began during a fault may hold the servers for its whole time limit, and the next one needs as long. */
@@ -21,8 +23,9 @@ export const REFUSALS = 2
 type Target = Pick<ActionRequest, 'node' | 'other'>
 
 /** Returns the time in which an action must succeed again, unless its earlier runs ask for more. */
-export function actionRecoveryMs({ recoversWithinMs, withinMs }: ActionTraits, failoverMs: number): number {
-  return recoversWithinMs ?? Math.max(LEAST_MS, FAILOVERS * failoverMs, TIME_LIMITS * withinMs)
+export function actionRecoveryMs({ recoversWithinMs, withinMs, takesOther, takesKey }: ActionTraits, failoverMs: number): number {
+  const leastMs = takesOther || takesKey ? LEAST_MS_OF_MOVE : LEAST_MS
+  return recoversWithinMs ?? Math.max(leastMs, FAILOVERS * failoverMs, TIME_LIMITS * withinMs)
 }
 
 export class ActionTrial {
