@@ -51,6 +51,22 @@ describe.runIf(process.platform === 'linux')('a service with actions', () => {
     expect(suite.exercised.chaos.actions.join.successes).toBeGreaterThan(0)
   })
 
+  test('runs an action alone if it must not overlap, and gives it a key of the load', async () => {
+    const work = (name, seconds) => `mkdir running/$$; sleep ${seconds}; echo ${name} $(ls running | wc -l) >> seen; rmdir running/$$`
+    const actions = { alone: { run: ['sh', '-c', work('alone {key}', 0.3)], overlap: false }, other: ['sh', '-c', work('other', 2)] }
+    const { dir, run } = operatedService({ actions })
+    const { code, err } = await run([
+      'exec mkdir running; touch seen',
+      'load start clients=1 keys=1 first-key=7',
+      'expect acked >= 1 within 30s',
+      'chaos start faults=auto kinds=disconnect actions=alone,other failover=100ms',
+      'exec until test $(grep -c alone seen) -ge 3; do sleep 0.1; done',
+      'chaos stop',
+    ])
+    expect(code, err).toBe(0)
+    expect(new Set(readFileSync(join(dir, 'seen'), 'utf8').match(/^alone.*/gm))).toEqual(new Set(['alone k7 1']))
+  })
+
   test.for([`${FLAWED} --actions none`, '--set flaw=none'])('passes with %s', { tags: 'deep' }, async (flags) => {
     const { code, err } = await operatedService().splitbrain(`${ROUND} --faults kill,delay ${flags}`)
     expect(code, err).toBe(0)

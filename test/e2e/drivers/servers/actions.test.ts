@@ -55,6 +55,22 @@ describe.runIf(process.platform === 'linux')("an operator's commands", () => {
     expect(JSON.stringify(suite)).not.toContain('orders-eu-7')
   })
 
+  test('outlive their node', async () => {
+    const { code, err } = await operatedService({
+      actions: { wait: ['sh', '-c', 'touch began; until test -e killed; do sleep 0.05; done'] },
+    }).run(['act n2 wait &', 'exec until test -e began; do sleep 0.05; done', 'kill n2', 'exec touch killed'])
+    expect(code, err).toBe(0)
+  })
+
+  test('join a node with one command before its start and one after it', async () => {
+    const isUp = 'node ./admin.mjs http://{real}:{port.client}/compact'
+    const { code, err } = await operatedService({
+      leave: ['true'],
+      join: { run: ['sh', '-c', `! ${isUp} && touch added`], 'after-start': ['sh', '-c', `${isUp} && mv added promoted`] },
+    }).run(['leave n2', 'join n2', 'exec test -e promoted'])
+    expect(code, err).toBe(0)
+  })
+
   test('a forbidden line of a log fails the lab', async () => {
     const { code, suite } = await operatedService({ fatal: ['compacting * entries'] }).run(['act n2 compact', 'put a 1 timeout=30s'])
     expect([code, suite.incidents.map(({ kind }) => kind)]).toEqual([1, ['log']])
