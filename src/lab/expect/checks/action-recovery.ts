@@ -12,8 +12,8 @@ import { successesOf } from './action-record.ts'
 import { ActionTrial } from './action-trial.ts'
 import { announceWait } from './final-reads.ts'
 
-/** The pause after an action has failed with all its nodes. */
-const PAUSE_MS = 500
+/** The pause after an action has failed with all its nodes. A short limit shortens it, so that enough tries fit in. */
+const PAUSE = { maxMs: 500, shareOfLimit: 0.01 }
 /** On a machine that keeps stalling, the check gives up after this many times its limit. */
 const MAX_LIMITS_WITH_STALLS = 2
 const MAX_QUOTED_TRIES = 3
@@ -61,7 +61,7 @@ async function judge(scope: Scope): Promise<Verdict> {
     if (!open.some(({ hasEndedPass }) => hasEndedPass)) continue
     if (!hasAnnounced) announceWait(run, `${ACTIONS_RECOVER}: ${open.map(({ name }) => name).join(', ')} has not succeeded again yet`)
     hasAnnounced = true
-    await run.clock.delay(PAUSE_MS, signal)
+    await run.clock.delay(Math.min(PAUSE.maxMs, ...open.map(({ limitMs }) => PAUSE.shareOfLimit * limitMs)), signal)
   }
   if (undecided.length > 0) return nothingJudged(undecided.map(({ why }) => why).join('; '))
   const tries = trials.flatMap((trial) => trial.tries).length
@@ -100,7 +100,7 @@ async function verdictIfOverdue({ run, session }: Scope, trial: ActionTrial, fro
   const damaged = [...run.damaged.keys()]
   if (damaged.length > 0) return nothingJudged(`${facts}, but the lab has damaged the files of ${damaged.join(' ')}`)
   if (trial.mayBeChance) {
-    const message = `${facts}. That may be chance, since it succeeded in only ${before} before. ${OPT_OUT}`
+    const message = `${facts}. That may be chance, since it had succeeded in ${before} before. ${OPT_OUT}`
     session.warn({ code: 'action-rarely-succeeded', message })
     return nothingJudged(`${facts}, which may be chance. Its last answers: ${quoted(failures)}`)
   }
