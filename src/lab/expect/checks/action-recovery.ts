@@ -2,12 +2,14 @@
 import type { Verdict } from '../../../checkers/checker.ts'
 import { nothingJudged } from '../../../checkers/scope.ts'
 import { ACTIONS_RECOVER } from '../../../protocol/mode-checks.ts'
+import { DEFAULT_OPERATION_TIMEOUT_MS } from '../../../protocol/time.ts'
 import { plural } from '../../../util/plural.ts'
 import { actLine, runAction } from '../../commands/action-command.ts'
 import type { CommandScope } from '../../commands/command-context.ts'
 import type { ActionRun } from '../../run/action-log.ts'
 import { LostTime } from '../../run/host/lost-time.ts'
 import type { Run } from '../../run/run.ts'
+import { FIRST_CLIENT } from '../../run/run-options.ts'
 import { successesOf } from './action-record.ts'
 import { ActionTrial } from './action-trial.ts'
 import { announceWait } from './final-reads.ts'
@@ -16,6 +18,8 @@ import { announceWait } from './final-reads.ts'
 const PAUSE = { maxMs: 500, shareOfLimit: 0.01 }
 /** On a machine that keeps stalling, the check gives up after this many times its limit. */
 const MAX_LIMITS_WITH_STALLS = 2
+/** The writes that the check may use, each with its value. */
+const WRITES: Readonly<Record<string, string>> = { put: '1', append: '1,', add: '1' }
 const MAX_QUOTED_TRIES = 3
 const MAX_QUOTED_CHARACTERS = 300
 const OPT_OUT = 'If it may take longer or need not succeed again, give it "recovers: 2m" or "recovers: false" in the service file'
@@ -61,11 +65,24 @@ async function judge(scope: Scope): Promise<Verdict> {
     if (!open.some(({ hasEndedPass }) => hasEndedPass)) continue
     if (!hasAnnounced) announceWait(run, `${ACTIONS_RECOVER}: ${open.map(({ name }) => name).join(', ')} has not succeeded again yet`)
     hasAnnounced = true
+    await writeOnce(run, signal)
     await run.clock.delay(Math.min(PAUSE.maxMs, ...open.map(({ limitMs }) => PAUSE.shareOfLimit * limitMs)), signal)
   }
   if (undecided.length > 0) return nothingJudged(undecided.map(({ why }) => why).join('; '))
   const tries = trials.flatMap((trial) => trial.tries).length
   return passed(run, `${trials.map(({ name }) => name).join(', ')} succeeded again, in ${plural(tries, 'run')}`, tries)
+}
+
+/**
+ * An action may need something new to work on: etcd refuses to compact the same revision twice. The write is not recorded, and has a key
+ * of its own, so that no check of the history sees it.
+ */
+async function writeOnce(run: Run, signal: AbortSignal): Promise<void> {
+  const { operations, data } = run.mode
+  const f = Object.keys(WRITES).find((name) => operations.includes(name) && data?.unsupported?.[name] === undefined)
+  if (f === undefined) return
+  const request = { f, key: ACTIONS_RECOVER, value: WRITES[f] ?? null, timeoutMs: DEFAULT_OPERATION_TIMEOUT_MS * run.options.patience }
+  await (await run.client(FIRST_CLIENT)).invoke(request, { recorded: false, until: signal })
 }
 
 function passed({ clock }: Run, why: string, observations: number): Verdict {

@@ -22,6 +22,12 @@ describe.runIf(process.platform === 'linux')('actions-recover', () => {
     expect([code, verdictOf(suite)], err).toEqual([0, 'valid'])
   })
 
+  test('passes an action that needs a new write for each success', async () => {
+    const script = 'mkdir "size-$(wc -c < "{n1.dir}/log")"'
+    const { code, err, suite } = await serviceWith(script, { recovers: '1m' }).run(['put a 1 timeout=30s', 'act n1 tidy', CHECK])
+    expect([code, verdictOf(suite)], err).toEqual([0, 'valid'])
+  })
+
   test('passes a stuck action that need not recover', async () => {
     const { code, err } = await serviceWith('mkdir once', { recovers: false }).run(['act n1 tidy', CHECK])
     expect(code, err).toBe(0)
