@@ -37,7 +37,7 @@ export class FindingReports {
     await this.#writing
     const { all } = this.#findings
     const rows = all.flatMap(({ violation: { check, why }, folder, rounds }, at) => [
-      `  in ${plural(rounds, 'round')}, ${check}: ${why.split('\n')[0]}`,
+      `  in ${plural(rounds, 'lab')}, ${check}: ${why.split('\n')[0]}`,
       ...(all[at + 1]?.folder === folder ? [] : [`    see ${displayPath(this.#files.get(folder) ?? folder)}`]),
     ])
     return all.length === 0 ? [] : ['', `${plural(all.length, 'distinct finding')}:`, ...rows]

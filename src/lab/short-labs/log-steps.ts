@@ -7,7 +7,7 @@ import { groupBy } from '../../util/group-by.ts'
 const SAME_STEP_NS = 10e6
 /** Words with a digit may be ids, counts or times. Quotes and brackets end the fields of structured logs, and `*` is a wildcard. */
 const VARIABLE_PART = /[^\s"{}[\](),=]*\d[^\s"{}[\](),]*|["{}[\]()*\t]/
-const MAX_PHRASE_CHARACTERS = 70
+const MAX_PHRASE_CHARACTERS = 90
 const MIN_PHRASE_CHARACTERS = 4
 
 export interface LogStep extends Pick<ServerLogLine, 'node' | 'atNs'> {

@@ -1,8 +1,8 @@
 /** Writes a short lab: some actions under a light load, a wait for one step, the fault, the repair, and the checks. */
-import { formatDuration } from '../../util/units.ts'
+import { formatDuration, formatOpsRate } from '../../util/units.ts'
 import type { Round, RoundSpec } from '../chaos-rounds/round.ts'
 import { generatedLab } from '../chaos-rounds/round-lab.ts'
-import { shortLabLoad } from '../chaos-rounds/round-load.ts'
+import { shortLabLoad, USUAL_RATE } from '../chaos-rounds/round-load.ts'
 import { servedWithin } from '../chaos-rounds/round-parts.ts'
 import { actionRecoveryCommands, labSubject, RECOVERY_SECONDS, recoveryCommands } from '../chaos-rounds/round-recovery.ts'
 import { actLine } from '../commands/action-command.ts'
@@ -14,6 +14,8 @@ import type { StepFault } from './step-faults.ts'
 const STEP_PATIENCE = { factor: 2, extraMs: 3_000 }
 /** The reason that a short lab gives if its step does not come. */
 export const STEP_MISSED = 'the action did not reach this step'
+/** A new load on sets would take new keys, so this one only slows down. Its last requests end during the wait. */
+export const PAUSE_LOAD = ['load set rate=0.001/s', 'wait 500ms']
 
 export interface ShortLab {
   readonly scenario: Scenario
@@ -32,11 +34,10 @@ export function scenarioName({ action, beside }: Scenario): string {
 export function shortLabText(spec: RoundSpec, round: Round, lab: ShortLab): string {
   const { scenario, step, fault } = lab
   const { action, beside } = scenario
-  const load = shortLabLoad(round)
   const commands = [
-    load,
+    shortLabLoad(round),
     ...preparing('the system served too few requests before the action', loadIsServed(round)),
-    ...(step.needsSilence ? ['load stop'] : []),
+    ...(step.needsSilence ? PAUSE_LOAD : []),
     ...action.bindings.flatMap((binding) => preparing('the cluster has no leader with a follower', binding)),
     // Without this, a power cut might take what a server wrote at its first start.
     ...(fault.parts.some(({ kind }) => kind === 'powercut') ? ['disk all sync'] : []),
@@ -46,7 +47,7 @@ export function shortLabText(spec: RoundSpec, round: Round, lab: ShortLab): stri
     ...upToStep(action.call, step),
     // A node that does not start again is judged at the end, when no fault is in force.
     ...fault.parts.map(({ command, startsNodes }) => (startsNodes ? withAnyAnswer(command) : command)),
-    ...(step.needsSilence ? [load] : []),
+    ...(step.needsSilence ? [`load set rate=${formatOpsRate(round.choices.rate ?? USUAL_RATE)}`] : []),
     `wait ${formatDuration(fault.holdMs)}`,
     withAnyAnswer('recover'),
     'await all',

@@ -12,7 +12,7 @@ import { leadersOf, waitUntil } from '../commands/chaos/auto/cluster-roles.ts'
 import { Lab } from '../lab.ts'
 import type { RunOptions } from '../run/run-options.ts'
 import type { ActionCall, ActionSteps, FailedAction } from './action-steps.ts'
-import { loadIsServed, slowLinks } from './short-lab-text.ts'
+import { loadIsServed, PAUSE_LOAD, slowLinks } from './short-lab-text.ts'
 import { type StepSource, StepWatch } from './step-watch.ts'
 
 /** A fault then has a window of 200 ms after each message, which a busy machine also hits. */
@@ -96,7 +96,7 @@ async function onNewCluster(attempt: Attempt, { round, options, signal }: Discov
     await waitUntilReady(lab, signal)
     await execute(shortLabLoad(round))
     await execute(loadIsServed(round))
-    if (source !== 'log') await execute('load stop')
+    for (const line of source === 'log' ? [] : PAUSE_LOAD) await execute(line)
     const names = place === 'anywhere' ? new Map(run.cluster.ids.map((id) => [id, id])) : await bindRoles(lab, signal)
     const able = operatorOf(run).nodesWith(name)
     const calls = callsOf(lab, attempt, names, round)

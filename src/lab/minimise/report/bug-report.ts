@@ -45,6 +45,9 @@ const COMMAND_MEANINGS = {
   link: 'Its `link` delays or impairs the traffic between the two sides.',
   disconnect: 'Its `disconnect` resets the connections between the two sides, and refuses new ones until `heal`.',
   act: 'Its `act` runs one of the `actions` of the service file. The lab does not wait for a command that ends in `&`.',
+  await: 'Its `await log` waits until a node logs a line with this text.',
+  restart: 'Its `restart` is a SIGKILL and a new start.',
+  recover: 'Its `recover` ends all faults.',
   leave: 'Its `leave` and `join` run those commands of the service file. The node loses its data between them.',
   powercut: "Its `powercut` is a SIGKILL, after which it removes from the server's files data that were not synced to the disk.",
 }
