@@ -1,6 +1,7 @@
 /** The checks at the end of a lab: recovery from all faults, checks of node state, history checkers, and the `always` rules. */
 
 import { hasAcknowledgedOperation } from '../../history/final-reads.ts'
+import { NOTHING_LOST } from '../../models/id-workload.ts'
 import { ACTIONS_RECOVER, INVARIANTS_CHECK } from '../../protocol/mode-checks.ts'
 import type { CheckResult } from '../../report/result.ts'
 import type { RunClock } from '../../util/io/run-clock.ts'
@@ -11,6 +12,7 @@ import { checkActionRecovery } from '../expect/checks/action-recovery.ts'
 import { checksInUse, hasHttpWrites, hasNoRequest } from '../expect/checks/check-runner.ts'
 import { findModeCheck, liveChecksInUse } from '../expect/checks/mode-checks.ts'
 import { checkTermination } from '../expect/checks/recovery-liveness-check.ts'
+import { longestRefusalWaitMs } from '../expect/checks/refused-key-wait.ts'
 import { withStallCheck } from '../expect/checks/stalled-work.ts'
 import { checkStuckKeys, RECOVERS_CHECK } from '../expect/checks/stuck-keys.ts'
 import { EffectWatch } from '../expect/effect-watch.ts'
@@ -42,8 +44,8 @@ export async function runFinalChecks(
   const { addedChecks = [] } = labRun
   const hasExcusedBug = run.options.bug !== 'none' && labRun.excusesBug !== false
   await run.endSlowMotion()
-  const timeoutMs = CHECK_TIMEOUT_MS * run.options.patience
   const runWithTimeout = async (name: string, work: () => Promise<readonly CheckResult[]>): Promise<void> => {
+    const timeoutMs = CHECK_TIMEOUT_MS * run.options.patience + (name === NOTHING_LOST ? longestRefusalWaitMs(run) : 0)
     if (!signal.aborted) results.push(...((await withTimeout(run.clock, timeoutMs, signal, work())) ?? [timedOutResult(name, timeoutMs)]))
   }
   if (modeChecks) {

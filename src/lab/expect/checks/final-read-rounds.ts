@@ -5,7 +5,7 @@ import type { EndpointId, OperationResult } from '../../../protocol/machine.ts'
 import type { FinalReadScope } from '../../../protocol/mode.ts'
 import type { RunPort } from '../../run/run-interface.ts'
 
-const READ_TIMEOUT_MS = 5_000
+export const READ_TIMEOUT_MS = 5_000
 /** How long a key may stay unanswered, or a node silent, if no fault is in force. It leaves time for the election of a real server. */
 const ELECTION_WAIT_MS = 15_000
 /** How long a node that refuses is asked again although others have answered. It may be loading its data after a restart. */
@@ -184,8 +184,7 @@ class RoundReader {
     const beginMs = this.#elapsedMs()
     const result = await (record?.(client, request) ?? (await run.client(client)).invoke(request, { recorded: false }))
     if (result.outcome === 'ok') return result
-    const isSilent = SILENT_CODES.includes(result.code) || this.#elapsedMs() - beginMs >= TIMED_OUT_SHARE * timeoutMs
-    const kind = isSilent ? 'silent' : NO_READER_CODES.includes(result.code) ? 'no-reader' : 'refused'
+    const kind = failureKindOf(result, this.#elapsedMs() - beginMs, timeoutMs)
     copy.failure = { kind, why: result.why ?? result.code ?? 'no answer' }
     return result
   }
@@ -199,7 +198,12 @@ class RoundReader {
   }
 }
 
-function clientAt(index: number): EndpointId {
+export function failureKindOf({ code }: OperationResult, tookMs: number, timeoutMs: number): ReadFailure['kind'] {
+  if (SILENT_CODES.includes(code) || tookMs >= TIMED_OUT_SHARE * timeoutMs) return 'silent'
+  return NO_READER_CODES.includes(code) ? 'no-reader' : 'refused'
+}
+
+export function clientAt(index: number): EndpointId {
   return finalReadClients[index % finalReadClients.length] as EndpointId
 }
 

@@ -5,6 +5,7 @@
 import type { CheckSpec, Verdict } from '../../../checkers/checker.ts'
 import { withLeftOut } from '../../../checkers/scope.ts'
 import { isFinalRead } from '../../../history/final-reads.ts'
+import { NOTHING_LOST } from '../../../models/id-workload.ts'
 import { modeStores } from '../../../models/mode-stores.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { FinalReadScope } from '../../../protocol/mode.ts'
@@ -13,8 +14,10 @@ import type { Run } from '../../run/run.ts'
 import { type Disagreement, describeGaps, findDisagreement } from './final-read-findings.ts'
 import { unreadKeys, usedObjects, usedQueues, writtenKeys } from './final-read-keys.ts'
 import { type ReadPlan, type ReadResult, readInRounds } from './final-read-rounds.ts'
+import { UNREADABLE, unreadableVerdict } from './key-refusals.ts'
 import { checkReplicasConverge, checkRetryAdvice, LIVE_POLL_MS } from './mode-checks.ts'
 import { drainQueues } from './queue-drain.ts'
+import { RefusedKeyWait } from './refused-key-wait.ts'
 import type { TimedVerdict } from './unchecked-operations.ts'
 
 /** How long a node may lack a write that another has, with no fault in force, before the write counts as lost there. */
@@ -23,7 +26,7 @@ const DRAIN_PAUSE_MS = 1_000
 /** A shorter wait is not announced. */
 const SILENT_WAIT_MS = 1_000
 
-type ReadWish = Pick<CheckSpec, 'wantsReads' | 'of'>
+type ReadWish = Pick<CheckSpec, 'wantsReads' | 'of'> & Partial<Pick<CheckSpec, 'name'>>
 type Judge = () => Promise<TimedVerdict>
 
 interface Attempt {
@@ -31,8 +34,8 @@ interface Attempt {
   /** The nodes whose answers the verdict is about. */
   readonly judged: readonly EndpointId[]
   readonly disagreement: Disagreement | null
-  /** Whether some key got no answer at all. */
-  readonly hasGaps: boolean
+  /** The reads, if some key got no answer at all. */
+  readonly gaps: ReadResult | null
 }
 
 /** Performs the final reads that a check asks for, and then calls `judge`, which checks the history as it is. It may do both again. */
@@ -48,8 +51,29 @@ export async function judgeAfterFinalReads(run: Run, wish: ReadWish, judge: Judg
 }
 
 async function judgeReads(run: Run, wish: ReadWish, judge: Judge, unsettled: string | null): Promise<TimedVerdict> {
-  const first = await readAndJudge(run, wish, judge)
-  return first.checked.verdict.missed === true ? judgeMiss(run, first, unsettled, () => readAndJudge(run, wish, judge)) : first.checked
+  const attempt = (): Promise<Attempt> => readAndJudge(run, wish, judge)
+  // At the end of a lab no command runs in the background, such as an action that locks a key while it moves it.
+  const isEndOfRealLab = run.finalDrain !== 'never' && run.mode.driver !== undefined
+  const judgesRefusals = wish.name === NOTHING_LOST && isEndOfRealLab && unsettled === null
+  const first = await (judgesRefusals ? outlastRefusals(run, attempt) : attempt())
+  return first.checked.verdict.missed === true ? judgeMiss(run, first, unsettled, attempt) : first.checked
+}
+
+/** Repeats the attempt when refused keys are served again. If one stays refused, that is the violation. */
+async function outlastRefusals(run: Run, attempt: () => Promise<Attempt>): Promise<Attempt> {
+  // A `check` in the lab's last line has waited already.
+  const earlier = run.checked.get(NOTHING_LOST)
+  if (earlier?.verdict.kind === UNREADABLE) return { checked: earlier, judged: [], disagreement: null, gaps: null }
+  let wait: RefusedKeyWait | undefined
+  for (;;) {
+    const last = await attempt()
+    if (last.gaps === null || last.checked.verdict.verdict === 'invalid') return last
+    wait ??= new RefusedKeyWait(run)
+    const waitsFor = `the keys that every node refuses. They count as lost after ${Math.round(wait.waitMs / 1000)} s`
+    const found = await wait.watch(last.gaps, () => announceWait(run, waitsFor))
+    if (found === null) return last
+    if (found !== 'served') return { ...last, checked: { atNs: run.clock.nowNs(), verdict: unreadableVerdict(found, last.checked.verdict) } }
+  }
 }
 
 /** A missing message may be on its way back from a consumer that has gone, so the drain is repeated for some time. */
@@ -104,20 +128,20 @@ function planOf(run: Run, { wantsReads, of }: ReadWish): ReadPlan {
 async function readAndJudge(run: Run, wish: ReadWish, judge: Judge): Promise<Attempt> {
   const plan = planOf(run, wish)
   if (!run.makesFinalReads || !run.mode.operations.includes(plan.f) || plan.keysAt(undefined).length === 0)
-    return { checked: withGaps(run, await judge(), []), judged: [], disagreement: null, hasGaps: false }
+    return { checked: withGaps(run, await judge(), []), judged: [], disagreement: null, gaps: null }
   let reads = await readInRounds(run, plan)
   if (wish.wantsReads === 'every-key-twice' && reads.unanswered.length === 0) reads = await readInRounds(run, plan)
   const disagreement = findDisagreement(reads)
-  const hasGaps = reads.unanswered.length > 0
+  const gaps = reads.unanswered.length > 0 ? reads : null
   if (disagreement === null || wish.wantsReads !== 'every-key') {
     const judged = reads.copies.flatMap(({ target, answers }) => (target !== undefined && answers.size > 0 ? [target] : []))
-    return { checked: withGaps(run, await judge(), [reads], disagreement), judged, disagreement, hasGaps }
+    return { checked: withGaps(run, await judge(), [reads], disagreement), judged, disagreement, gaps }
   }
   // These checkers judge only the last read of a key. So each of the differing copies is read last once, and judged.
   const attempts: Attempt[] = []
   for (const nodes of disagreement.groups) {
     const again = await readInRounds(run, { ...plan, only: nodes[0], keysAt: () => disagreement.keysAt(nodes[0]) })
-    const attempt = { checked: withGaps(run, await judge(), [reads, again], disagreement), judged: nodes, disagreement, hasGaps }
+    const attempt = { checked: withGaps(run, await judge(), [reads, again], disagreement), judged: nodes, disagreement, gaps }
     if (attempt.checked.verdict.verdict === 'invalid') return attempt
     attempts.push(attempt)
   }
@@ -142,7 +166,7 @@ function withGaps(run: Run, checked: TimedVerdict, reads: readonly ReadResult[],
 
 /** A final read has missed an acknowledged write. Decides whether the write is lost, or only not there yet. */
 async function judgeMiss(run: Run, first: Attempt, unsettled: string | null, repeat: () => Promise<Attempt>): Promise<TimedVerdict> {
-  const { checked, judged, disagreement, hasGaps } = first
+  const { checked, judged, disagreement, gaps } = first
   const undecided = (reason: string): TimedVerdict => ({ ...checked, verdict: unknownUntil(reason, checked.verdict) })
   const convergence = await checkReplicasConverge(run)
   if (convergence?.verdict === 'valid') return (await repeat()).checked
@@ -152,7 +176,7 @@ async function judgeMiss(run: Run, first: Attempt, unsettled: string | null, rep
   // If the final read failed, or a load reads on, the last read of a key may be a client's, at a node that is only behind.
   const read = checked.verdict.witness.at(-1)
   const isClientsRead = read !== undefined && !isFinalRead(read) && read.node !== leader
-  if (isClientsRead && (hasGaps || run.load.running)) return undecided(`${UNREACHED_COPY}: ${advice ?? 'the last reads got no answer'}`)
+  if (isClientsRead && (gaps !== null || run.load.running)) return undecided(`${UNREACHED_COPY}: ${advice ?? 'the last reads got no answer'}`)
   if (scope.nodes === 'leader') return checked
   if (advice !== null || unsettled !== null) {
     // The other nodes will follow the leader, so what it lacks does not come back.
