@@ -44,6 +44,14 @@ function hasDestroyedData({ damaged, history, mode, settings, cluster }: Run): b
   return damaged.size > 0 || kinds.some((kind) => DATA_REMOVALS.includes(kind) || (kind === 'powercut' && !survivesPowerCut))
 }
 
+/** The final reads leave a node after many refusals in a row, so the key of the newest write may be served although it has no answer. */
+function otherKeysAt(node: EndpointId, { copies }: ReadResult, writes: ReadonlyMap<string, HistoryOperation>): readonly string[] {
+  const answered = [...(copies.find(({ target }) => target === node)?.answers.keys() ?? [])].find((key) => writes.has(key))
+  if (answered !== undefined) return [answered]
+  const newest = [...writes].sort(([, a], [, b]) => b.end - a.end).slice(0, 1)
+  return [...newest.map(([key]) => key), UNWRITTEN_KEY]
+}
+
 interface Read extends Pick<OperationResult, 'errorText'> {
   readonly kind: 'ok' | ReadFailure['kind']
   readonly atNs: number
@@ -61,6 +69,8 @@ export class RefusedKeyWait {
   readonly waitMs: number
   readonly #run: Run
   readonly #endMs: number
+  /** The keys with which to show that a node serves, the best first. Once the node has served one, only that is left. */
+  readonly #otherKeys = new Map<EndpointId, readonly string[]>()
 
   constructor(run: Run) {
     this.#run = run
@@ -79,9 +89,10 @@ export class RefusedKeyWait {
     const refused = reads.unanswered.filter((key) => writes.has(key))
     let keys = refused.filter((_, at) => at % Math.ceil(refused.length / MAX_WATCHED_KEYS) === 0)
     if (keys.length === 0) return null
+    for (const node of run.cluster.ids) this.#otherKeys.set(node, otherKeysAt(node, reads, writes))
     const streaks = new Map<string, readonly Refusals[]>()
     for (let isFirst = true; this.#mayGoOn(); isFirst = false) {
-      const answers = await this.#ask(keys, reads, false)
+      const answers = await this.#ask(keys, false)
       const left = keys.filter((key) => !answers.some((one) => one.reads.get(key)?.kind === 'ok'))
       if (left.length === 0) return 'served'
       // An outage of the whole store is for `termination` to judge.
@@ -93,7 +104,7 @@ export class RefusedKeyWait {
       const due = keys.find((key) => this.#waitedMs(streaks.get(key) ?? []) >= this.waitMs)
       const write = due === undefined ? undefined : writes.get(due)
       if (due !== undefined && write !== undefined) {
-        const found = await this.#confirm(due, write, streaks.get(due) ?? [], reads)
+        const found = await this.#confirm(due, write, streaks.get(due) ?? [])
         if (found !== null) return found
         streaks.clear()
       }
@@ -109,11 +120,11 @@ export class RefusedKeyWait {
   }
 
   /** Asks once more, now with the history recording, so that the witness has the reads. */
-  async #confirm(key: string, write: HistoryOperation, streak: readonly Refusals[], reads: ReadResult): Promise<UnreadableKey | null> {
+  async #confirm(key: string, write: HistoryOperation, streak: readonly Refusals[]): Promise<UnreadableKey | null> {
     const run = this.#run
     if (((await run.driver.settle?.(run.ending)) ?? null) !== null) return null
     const from = run.history.settle().length
-    const refusals = this.#extend(streak, key, await this.#ask([key], reads, true))
+    const refusals = this.#extend(streak, key, await this.#ask([key], true))
     const waitedMs = this.#waitedMs(refusals)
     if (waitedMs < this.waitMs || !this.#mayGoOn()) return null
     const lastReads = pairOperations(run.history.settle()).filter(({ begin, f }) => begin >= from && f === 'get')
@@ -148,7 +159,7 @@ export class RefusedKeyWait {
     return (toNs - fromNs) / 1e6 - stalledMs
   }
 
-  async #ask(keys: readonly string[], { copies }: ReadResult, isRecorded: boolean): Promise<readonly NodeAnswers[]> {
+  async #ask(keys: readonly string[], isRecorded: boolean): Promise<readonly NodeAnswers[]> {
     const askNode = async (node: EndpointId, at: number): Promise<NodeAnswers> => {
       const reads = new Map<string, Read>()
       for (const key of keys) {
@@ -157,10 +168,14 @@ export class RefusedKeyWait {
         // A silent node costs one timeout, and not one for each key.
         if (read.kind === 'silent') break
       }
-      const answered = [...(copies.find(({ target }) => target === node)?.answers ?? [])]
-      const [otherKey = UNWRITTEN_KEY] = answered.find(([, { value }]) => value != null) ?? answered[0] ?? []
-      const other = await this.#read(clientAt(at), node, otherKey, isRecorded)
-      return { node, reads, otherKey: other.kind === 'ok' ? otherKey : null }
+      for (const otherKey of this.#otherKeys.get(node) ?? []) {
+        const { kind } = await this.#read(clientAt(at), node, otherKey, isRecorded)
+        if (kind === 'silent') break
+        if (kind !== 'ok') continue
+        this.#otherKeys.set(node, [otherKey])
+        return { node, reads, otherKey }
+      }
+      return { node, reads, otherKey: null }
     }
     const answers = await Promise.all(this.#run.cluster.ids.map(askNode))
     await this.#run.refresh()
