@@ -378,6 +378,21 @@ export interface CommandProgress {
   readonly answer: string | null
 }
 
+/** Where a running lab is. `startMs` and `stepEndMs` are times of `performance.now()`. */
+export interface LabProgress {
+  /** Counts from 1. */
+  readonly part: number
+  readonly parts: number
+  readonly title: string
+  /** How long the whole lab takes if its servers start and recover at once. */
+  readonly plannedMs: number
+  readonly startMs: number
+  /** When the running command is expected to end. */
+  readonly stepEndMs: number
+  /** How long the lab is expected to go on after that command. */
+  readonly afterStepMs: number
+}
+
 /** Progress events emitted during a run. The final `RunResult` repeats their contents. */
 export type RunEvent =
   | {
@@ -392,5 +407,6 @@ export type RunEvent =
       readonly of: number | null
     }
   | ({ readonly type: 'command' } & CommandProgress & Pick<SuiteResult, 'file' | 'mode' | 'configuration' | 'round'>)
+  | { readonly type: 'progress'; readonly progress: LabProgress }
   | { readonly type: 'case-end'; readonly mode: string; readonly result: CaseResult }
   | { readonly type: 'suite-end'; readonly result: SuiteResult }

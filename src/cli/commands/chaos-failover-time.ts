@@ -2,11 +2,12 @@
 
 import type { Reaction } from '../../lab/chaos-rounds/failover-measurement.ts'
 import { knowsLeaders, type RoundSpec, roundAsGiven } from '../../lab/chaos-rounds/round.ts'
-import { estimatedSeconds } from '../../lab/chaos-rounds/round-lab.ts'
+import { plannedRoundMs } from '../../lab/chaos-rounds/round-lab.ts'
 import { measurementLoad } from '../../lab/chaos-rounds/round-load.ts'
 import { LONG_TURNS_MS, lacksLongFaults, longFaults } from '../../lab/chaos-rounds/timed-parts.ts'
 import { optionsFromSettings } from '../../lab/run/options-from-settings.ts'
 import type { RunOptions } from '../../lab/run/run-options.ts'
+import { formatRoughDuration } from '../../tui/draw/time-format.ts'
 import { EnvironmentFailure, NodeDidNotStart } from '../../util/io/environment-errors.ts'
 import { formatDuration } from '../../util/units.ts'
 import { type CliContext, fitToTerminal, printLines, withStopSignal } from '../context.ts'
@@ -36,9 +37,12 @@ export async function failoverTimeFor(
   if (longFaults(given).length === 0 || (!mustMeasure && given.holdMs === undefined)) return flags.failoverTime
   const measuredMs = mustMeasure ? await withStopSignal(context, (signal) => measure(spec, flags, print, signal)) : undefined
   if (measuredMs === 'interrupted') return measuredMs
-  const round = measuredMs === undefined ? given : roundAsGiven({ ...spec, choices: { ...spec.choices, failoverMs: measuredMs } })
-  const minutes = Math.ceil(estimatedSeconds(round) / 60)
-  print(`The long faults last ${formatDuration(round.holdMs ?? 0)}. A round takes about ${minutes} min, plus the starts of the nodes.`)
+  const timed = measuredMs === undefined ? spec : { ...spec, choices: { ...spec.choices, failoverMs: measuredMs } }
+  const round = roundAsGiven(timed)
+  const least = formatRoughDuration(plannedRoundMs(timed) / 1000)
+  print(
+    `The long faults last ${formatDuration(round.holdMs ?? 0)}. A round takes at least ${least}, and longer if the nodes recover slowly.`,
+  )
   if (!knowsLeaders(round.mode) && (round.holdMs ?? 0) * round.nodes > LONG_TURNS_MS)
     print('Without a leader probe, the long faults of one round may miss the leader. Each round takes other nodes.')
   return measuredMs ?? flags.failoverTime

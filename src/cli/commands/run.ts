@@ -32,11 +32,12 @@ import { readAll } from '../input-lines.ts'
 import { checkWritable, writeOutputOrPrint } from '../output/output-files.ts'
 import { ProgressLine } from '../output/progress-line.ts'
 import { ReportPageWriter } from '../output/report-page-writer.ts'
+import { RoundProgress } from '../output/round-progress.ts'
 import { FindingReports } from './finding-reports.ts'
 import { formatLabList } from './list-labs.ts'
 
 export interface RunCommandOptions
-  extends Pick<RunLabsRequest, 'stopsAtViolation' | 'reproduce' | 'recordsFailures' | 'testNameOf' | 'inOrder'> {
+  extends Pick<RunLabsRequest, 'stopsAtViolation' | 'reproduce' | 'recordsFailures' | 'testNameOf' | 'inOrder' | 'areRounds'> {
   readonly reportsFindings?: true
   /** A suite that runs before the labs, and prints its own lines. With it, there may be no labs. */
   readonly firstSuite?: ((output: SuiteOutput, signal: AbortSignal) => Promise<SuiteResult>) | undefined
@@ -84,7 +85,9 @@ export async function runCommand(
   if (hasLabs) await pages?.prepare(request, context.modules.listLabs)
   checkWritable(outputs.keys())
   const print = (lines: readonly string[]): void => printLines(humanOutput, fitToTerminal(context, lines))
+  const roundProgress = new RoundProgress(progress, (text) => print([text]))
   const onEvent = (event: RunEvent): void => {
+    roundProgress.onEvent(event)
     if (event.type === 'suite-end') progress.done(suiteName(event.result))
     print(progressLines(forTerminal(event, request), request.jobs))
     if (event.type === 'suite-end' && flags.minimise !== true) printLines(humanOutput, minimiseHint(event.result, shrinkable))
@@ -119,7 +122,10 @@ export async function runCommand(
     if (first.folder !== null && exitOfRun(labs) !== exit.failed) markAsLatest(first.folder)
     return { ...labs, startedAt: begun.startedAt, suites: [first, ...labs.suites], ms: first.ms + labs.ms }
   }
-  const run = await withStopSignal(context, runAll).finally(() => progress.end())
+  const run = await withStopSignal(context, runAll).finally(() => {
+    roundProgress.end()
+    progress.end()
+  })
   // Finding no labs is an error, except with `--shard`: there may be fewer labs than CI machines.
   if (run.suites.length === 0 && flags.shard === undefined) throw new UsageError(noLabsMessage(request))
   if (findings !== undefined) print(await findings.lines())

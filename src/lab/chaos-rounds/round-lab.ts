@@ -5,9 +5,12 @@ import type { Settings } from '../../protocol/mode.ts'
 import { type Random, seededRandom } from '../../protocol/random.ts'
 import { attempt } from '../../util/attempt.ts'
 import type { SettingChange } from '../language/command-ast.ts'
+import { parseLab } from '../language/lab-file/lab-file-parser.ts'
 import { optionsFromSettings } from '../run/options-from-settings.ts'
+import { LabForecast } from '../suites/lab-forecast.ts'
+import { labContext } from '../suites/lab-loader.ts'
 import { actionPart, membershipPart, operatorSeconds } from './operator-parts.ts'
-import { hasExternalNodes, hasLoad, type Round, type RoundSpec, roundOf } from './round.ts'
+import { hasExternalNodes, hasLoad, type RoundSpec, roundOf } from './round.ts'
 import { crashPart, damagePart, firstPart, inTurnPart, secondPart } from './round-parts.ts'
 import { actionRecoveryCommands, actionRecoverySeconds, recoverySeconds } from './round-recovery.ts'
 import { commandsWithoutLoad } from './round-without-load.ts'
@@ -35,8 +38,6 @@ const MIN_LIMIT_SECONDS = 300
 const EXTERNAL_LIMIT_SECONDS = 600
 /** Each part of a round waits for a recovery, and so does each long fault and each crash. */
 const MAX_RECOVERIES = 14
-/** The faults of the other parts, in lengths of the first. */
-const SHORT_PARTS = 2
 
 export interface LabBody {
   readonly title: string
@@ -76,9 +77,12 @@ export function generatedLab(spec: RoundSpec, bodyOf: (round: Round) => LabBody)
   return `---\n${header}---\n# ${title}\n\n## ${heading}\n\`\`\`lab\n> ${commands.join('\n> ')}\n\`\`\`\n`
 }
 
-/** Returns about how long a round takes if the system starts and recovers at once. */
-export function estimatedSeconds(round: Round): number {
-  return SHORT_PARTS * round.seconds + timedSeconds(round) + operatorSeconds(round)
+/** Returns how long a round takes if the system starts and recovers at once. Throws UsageError as `roundLab` does. */
+export function plannedRoundMs(spec: RoundSpec): number {
+  const parsed = parseLab(roundLab(spec), 'round.md', { ...labContext, protocolAt: () => spec.mode })
+  const [labRun] = parsed.ok ? parsed.lab.runs : []
+  // The run of a round reports its problems, with their lines.
+  return labRun === undefined ? 0 : new LabForecast(labRun).plannedMs
 }
 
 /** Adds a draw of the mode's harmless settings. It leaves out one that touches the user's settings or preset, or conflicts with them. */

@@ -30,6 +30,7 @@ export interface BlockRunnerOptions {
   /** The result of `closingLinesOf`. A check in these lines may drain, if it cannot decide otherwise. */
   readonly closingLines?: ReadonlySet<number>
   onJudged?(block: BlockState, result: CommandResult, answer: Answer): void
+  onStep?(step: LabStep): void
   /** Called when a command starts, and again with its answer. */
   readonly onCommand?: ((progress: CommandProgress) => void) | undefined
 }
@@ -125,6 +126,7 @@ export class BlockRunner {
       if (event.type === 'late' && event.commandId === commandId && typeof event.lateMs === 'number') lateMs = event.lateMs
     })
     const progress = { command: step.command.text, isBackground: step.command.background === true }
+    this.#options.onStep?.(step)
     this.#options.onCommand?.({ ...progress, answer: null })
     try {
       // In interactive play, the student can resume stopped time.

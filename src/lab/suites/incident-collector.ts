@@ -19,6 +19,8 @@ export class IncidentCollector {
   readonly incidents: Incident[] = []
   /** The incidents that are not a crash of the user's application. */
   readonly ofServers = new Set<Incident>()
+  /** Called for each incident of `ofServers`. */
+  onServerIncident: (incident: Incident) => void = () => {}
   readonly #verdicts = new Map<string, NamedVerdict>()
   /** Number of datagrams that the host dropped, by receiver. */
   readonly #lost = new Map<string, number>()
@@ -100,7 +102,9 @@ export class IncidentCollector {
     if (sameCategory.length >= MAX_INCIDENTS) return
     const timed = { time: this.#nowNs(), ...incident }
     this.incidents.push(timed)
-    if (!isOfApplication) this.ofServers.add(timed)
+    if (isOfApplication) return
+    this.ofServers.add(timed)
+    this.onServerIncident(timed)
   }
 
   /**

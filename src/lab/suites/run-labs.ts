@@ -43,6 +43,8 @@ export interface RunLabsRequest extends Omit<LabSelection, 'update'>, LabTaskOpt
   readonly bail: boolean
   /** Like `bail`, but the run goes on after a lab that only has no verdict. */
   readonly stopsAtViolation?: boolean
+  /** Whether the labs are rounds of `chaos`. On real processes, these report their progress, and end soon after a server's crash. */
+  readonly areRounds?: boolean
   /**
    * Whether to report the same labs in the same order with any number of `jobs`. The run then ends at the first lab of the list that stops
    * it. Later labs that had begun are dropped, and their run folders are removed.
@@ -270,7 +272,7 @@ function suiteIdOf({ source, labRun, round }: LabTask): Pick<SuiteResult, 'file'
 /** Runs a lab on the computer that this code runs on. */
 function runHere(
   task: LabTask,
-  request: LabTaskOptions & Pick<RunLabsRequest, 'within' | 'appFlags' | 'bin' | 'binModes' | 'course'>,
+  request: LabTaskOptions & Pick<RunLabsRequest, 'within' | 'appFlags' | 'bin' | 'binModes' | 'course' | 'areRounds'>,
   report: (event: RunEvent) => void,
   signal: AbortSignal,
 ): Promise<LabTaskOutcome> {
@@ -290,6 +292,7 @@ function runHere(
     skipsMissingProgram: process.env.SPLITBRAIN_REQUIRE_SERVERS !== '1',
     signal,
     onBlock: (result) => report({ type: 'case-end', mode: labRun.mode, result }),
+    ...(request.areRounds === true && { endsAtCrash: true, onProgress: (progress) => report({ type: 'progress', progress }) }),
     ...(request.verbose === true && { onCommand: (progress) => report({ type: 'command', ...suiteIdOf(task), ...progress }) }),
   })
 }

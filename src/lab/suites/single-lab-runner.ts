@@ -1,6 +1,6 @@
 /** Runs one lab in one mode: opens a fresh cluster, runs the blocks in order, then the final checks. */
 
-import type { CaseResult, CheckResult, EarlyEnd, HealthSpan, SuiteResult } from '../../report/result.ts'
+import type { CaseResult, CheckResult, EarlyEnd, HealthSpan, LabProgress, SuiteResult } from '../../report/result.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { EnvironmentFailure, ProgramNotInstalled } from '../../util/io/environment-errors.ts'
 import { RunClock } from '../../util/io/run-clock.ts'
@@ -20,10 +20,12 @@ import { BlockRunner, type BlockRunnerOptions, emitBlockStatus, failBlockWithErr
 import { type AnswerRule, BlockState } from './block-state.ts'
 import { closingLinesOf } from './closing-steps.ts'
 import { configurationChangesOf } from './configuration-changes.ts'
+import { CrashEnd, violationsBeforeCrash } from './crash-end.ts'
 import { acceptValid, untilNextReset } from './early-end.ts'
 import { runFinalChecks } from './final-checks.ts'
 import { judgeWholeHistory } from './history-verdicts.ts'
 import { IncidentCollector } from './incident-collector.ts'
+import { LabForecast } from './lab-forecast.ts'
 import type { LabSource } from './lab-loader.ts'
 import { requestSummaryOf } from './request-summary.ts'
 import { judgeBeforeReset } from './reset-checks.ts'
@@ -59,6 +61,10 @@ export interface SuiteOptions extends Pick<BlockRunnerOptions, 'onCommand'> {
   readonly skipsMissingProgram?: boolean
   /** Called once the cluster is ready, before the first block. Returns why the cluster is unsuitable, or null. */
   readonly unfit?: (lab: Lab) => string | null
+  /** Whether the lab ends soon after a real server has crashed by itself, or logged a fatal line. */
+  readonly endsAtCrash?: boolean
+  /** Called at the start, before each command, and before the final checks. */
+  readonly onProgress?: (progress: LabProgress) => void
   /** Called for each finished block, and at the end for each block that never began. */
   readonly onBlock: (result: CaseResult) => void
 }
@@ -82,6 +88,7 @@ export async function runSuite(options: SuiteOptions): Promise<SuiteOutcome> {
 }
 
 const INTERRUPTION_LABELS = { 'time-limit': 'the time limit', interrupted: 'ctrl-C' } as const
+const CRASH_LABEL = "a server's failure"
 
 class SuiteRunner {
   readonly #options: SuiteOptions
@@ -91,7 +98,10 @@ class SuiteRunner {
   readonly #stopping = new AbortController()
   /** The clock of the whole lab. Unlike a run's own clock, it does not restart at a `reset`. */
   readonly #clock = new RunClock()
+  readonly #forecast: LabForecast
+  readonly #crashEnd = new CrashEnd(() => this.#endAtCrash())
   #cut: EarlyEnd = 'none'
+  #hasEndedAtCrash = false
   #skipped: string | null = null
   #limit: NodeJS.Timeout | undefined
   #readyNs: number | null = null
@@ -114,6 +124,9 @@ class SuiteRunner {
     this.#incidents = new IncidentCollector(options.labRun, () => this.#clock.nowNs())
     const blocks = options.labRun.parts.filter((part): part is LabBlock => part.kind === 'lab')
     this.#blocks = blocks.map((block) => new BlockState(options.source.file, block, options.answers))
+    this.#forecast = new LabForecast(options.labRun, performance.now())
+    if (options.endsAtCrash === true && options.run.mode.driver !== undefined)
+      this.#incidents.onServerIncident = (incident) => this.#crashEnd.onIncident(incident)
   }
 
   async run(): Promise<SuiteOutcome> {
@@ -135,9 +148,11 @@ class SuiteRunner {
     const interrupt = (): void => this.#stop('interrupted')
     signal.addEventListener('abort', interrupt, { once: true })
     if (signal.aborted) interrupt()
+    this.#options.onProgress?.(this.#forecast.atStart())
     lab = await this.#open()
     const { checks, healthTimeline } = lab === null ? { checks: [], healthTimeline: [] } : await this.#runInLab(lab)
     clearTimeout(this.#limit)
+    this.#crashEnd.cancel()
     stopWatching()
     signal.removeEventListener('abort', interrupt)
     for (const block of this.#blocks) this.#report(block)
@@ -184,6 +199,7 @@ class SuiteRunner {
       const startNs = lab.run.clock.nowNs()
       lab.session.markNs = startNs
       await this.#runBlocks(lab)
+      await this.#crashEnd.whenDue()
       const lastState = lab.resetting ? null : await lastStateOf(lab.run)
       // In a lab that ended early, background work had no chance to succeed.
       if (!this.#shouldContinue)
@@ -238,6 +254,8 @@ class SuiteRunner {
 
   async #runFinalChecks(lab: Lab): Promise<readonly CheckResult[]> {
     const { source, labRun, signal } = this.#options
+    this.#options.onProgress?.(this.#forecast.begin(null, performance.now()))
+    if (this.#hasEndedAtCrash) return violationsBeforeCrash(lab, labRun.addedChecks ?? [], signal)
     const hasFailed = this.#blocks.some(({ status }) => status === 'failed')
     if (this.#shouldContinue || hasFailed) return runFinalChecks(lab, source.lab.checks, labRun, signal)
     const reached = untilNextReset(labRun, Math.max(...this.#blocks.map(({ lastLine }) => lastLine)))
@@ -289,11 +307,17 @@ class SuiteRunner {
       lab,
       signal: this.#stopping.signal,
       nowNs: () => this.#clock.nowNs(),
-      cut: () => (this.#cut === 'none' ? null : INTERRUPTION_LABELS[this.#cut]),
+      cut: () => this.#whyCut,
+      onStep: ({ line }) => this.#options.onProgress?.(this.#forecast.begin(line, performance.now())),
       closingLines: closingLinesOf(this.#options.labRun),
       onCommand: this.#options.onCommand,
       onOver: (block) => this.#report(block),
     })
+  }
+
+  get #whyCut(): string | null {
+    if (this.#cut !== 'none') return INTERRUPTION_LABELS[this.#cut]
+    return this.#hasEndedAtCrash ? CRASH_LABEL : null
   }
 
   get #isStrict(): boolean {
@@ -317,6 +341,11 @@ class SuiteRunner {
     if (this.#reported.has(block)) return
     this.#reported.add(block)
     this.#options.onBlock(block.result(this.#incidents.stalls))
+  }
+
+  #endAtCrash(): void {
+    this.#hasEndedAtCrash = true
+    this.#stopping.abort()
   }
 
   #stop(cut: Exclude<EarlyEnd, 'none'>): void {

@@ -57,6 +57,8 @@ export function progressLines(event: RunEvent, jobs: number): readonly string[] 
       return jobs > 1 ? [] : ['', suiteTitle(event)]
     case 'command':
       return commandLines(event, jobs)
+    case 'progress':
+      return []
     case 'case-end':
       return jobs > 1 ? [] : [caseLine(event.result)]
     case 'suite-end':

@@ -84,7 +84,7 @@ export async function runCheck(run: Run, name: string): Promise<Verdict> {
   if (name === availableChecker.name) await awaitOpenOperations(run)
   const checked = await judge(run, name)
   const judged = withCaveat(weigh(run, name, checked.verdict), (await run.driver.verdictCaveat?.()) ?? null)
-  const verdict = judged.verdict === 'invalid' ? await explain(run, name, { ...checked, verdict: judged }) : judged
+  const verdict = judged.verdict === 'invalid' ? await explainViolation(run, name, { ...checked, verdict: judged }) : judged
   run.checked.set(name, { ...checked, verdict })
   run.events.emit('check', undefined, { name, verdict })
   return verdict
@@ -116,7 +116,11 @@ async function awaitOpenOperations({ clock, history, ending }: Run): Promise<voi
   while (clock.speed > 0 && !ending.aborted && isUndecided()) await clock.delay(OPEN_OPERATIONS_POLL_MS, ending)
 }
 
-async function explain({ options, timeline, history, sceneTracker }: Run, name: string, { verdict, atNs }: TimedVerdict): Promise<Verdict> {
+export async function explainViolation(
+  { options, timeline, history, sceneTracker }: Run,
+  name: string,
+  { verdict, atNs }: TimedVerdict,
+): Promise<Verdict> {
   // A session may end right after its check, and the report needs the witness's last messages.
   await sceneTracker.catchUp()
   // The application itself may have lost a write, so no setting of the servers can be blamed.

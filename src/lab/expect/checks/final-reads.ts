@@ -72,7 +72,8 @@ async function outlastRefusals(run: Run, attempt: () => Promise<Attempt>): Promi
     const waitsFor = `the keys that every node refuses. They count as lost after ${Math.round(wait.waitMs / 1000)} s`
     const found = await wait.watch(last.gaps, () => announceWait(run, waitsFor))
     if (found === null) return last
-    if (found !== 'served') return { ...last, checked: { atNs: run.clock.nowNs(), verdict: unreadableVerdict(found, last.checked.verdict) } }
+    if (found !== 'served')
+      return { ...last, checked: { atNs: run.clock.nowNs(), verdict: unreadableVerdict(found, last.checked.verdict) } }
   }
 }
 
@@ -176,7 +177,8 @@ async function judgeMiss(run: Run, first: Attempt, unsettled: string | null, rep
   // If the final read failed, or a load reads on, the last read of a key may be a client's, at a node that is only behind.
   const read = checked.verdict.witness.at(-1)
   const isClientsRead = read !== undefined && !isFinalRead(read) && read.node !== leader
-  if (isClientsRead && (gaps !== null || run.load.running)) return undecided(`${UNREACHED_COPY}: ${advice ?? 'the last reads got no answer'}`)
+  if (isClientsRead && (gaps !== null || run.load.running))
+    return undecided(`${UNREACHED_COPY}: ${advice ?? 'the last reads got no answer'}`)
   if (scope.nodes === 'leader') return checked
   if (advice !== null || unsettled !== null) {
     // The other nodes will follow the leader, so what it lacks does not come back.
