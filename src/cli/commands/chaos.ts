@@ -96,6 +96,7 @@ export async function chaosCommand(context: CliContext, flags: ChaosFlags): Prom
       skipsPassedPages: flags.for !== undefined,
       recordsFailures: false,
       inOrder: true,
+      areRounds: true,
       stopsAtViolation: keepGoing !== true,
       reproduce: (result) => repeatCommand(flagsOfRound(Number(result.seed)), result, 1),
       reportsFindings: true,
