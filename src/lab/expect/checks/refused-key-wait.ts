@@ -133,14 +133,12 @@ export class RefusedKeyWait {
 
   /** Adds these answers to the refusals of a key. Returns none if the answers leave a doubt. */
   #extend(streak: readonly Refusals[], key: string, answers: readonly NodeAnswers[]): readonly Refusals[] {
-    const { leader, concern } = this.#run.summary()
-    if (concern.kind !== 'none') return []
-    const hasOneReader = this.#run.mode.data?.finalReads?.nodes === 'leader'
+    if (this.#run.summary().concern.kind !== 'none') return []
     const extended: Refusals[] = []
     for (const { node, reads, otherKey } of answers) {
       const read = reads.get(key)
       if (read === undefined || read.kind === 'ok' || read.kind === 'silent') return []
-      if (read.kind === 'no-reader' || (hasOneReader && node !== leader)) continue
+      if (!this.#mustServe(node, read)) continue
       const { errorText, atNs } = read
       // An error without a text is the lab's own, as after a crash of the client program.
       if (errorText === undefined || isInconclusive(errorText) || otherKey === null) return []
@@ -148,6 +146,12 @@ export class RefusedKeyWait {
       extended.push({ node, count: count + 1, firstNs, lastNs: atNs, errorText, otherKey })
     }
     return extended
+  }
+
+  /** A node need not serve reads if it says that they are not its job, or if only the leader does. */
+  #mustServe(node: EndpointId, { kind }: Read): boolean {
+    const run = this.#run
+    return kind !== 'no-reader' && (run.mode.data?.finalReads?.nodes !== 'leader' || node === run.summary().leader)
   }
 
   /** Returns the time in which all nodes refused, without the stalls of the machine. */
@@ -168,7 +172,8 @@ export class RefusedKeyWait {
         // A silent node costs one timeout, and not one for each key.
         if (read.kind === 'silent') break
       }
-      for (const otherKey of this.#otherKeys.get(node) ?? []) {
+      const mustServe = [...reads.values()].some((read) => this.#mustServe(node, read))
+      for (const otherKey of mustServe ? (this.#otherKeys.get(node) ?? []) : []) {
         const { kind } = await this.#read(clientAt(at), node, otherKey, isRecorded)
         if (kind === 'silent') break
         if (kind !== 'ok') continue

@@ -8,9 +8,10 @@ import { onRefusingService } from './refusing-service.ts'
 const OLD = 'put old 1 timeout=30s'
 const STEPS = [OLD, 'put new 2 timeout=30s', 'restart n1']
 
+/** Without a `context`, a stall excuses nothing. */
 async function run(context, flaw, steps = STEPS, flags = '') {
   const ran = await onRefusingService(`run lab.md --set flaw=${flaw}${flags}`, steps)
-  skipIfStalled(ran.suite, context)
+  if (context !== null) skipIfStalled(ran.suite, context)
   return { ...ran, check: ran.suite.checks.find(({ name }) => name === 'nothing-lost') }
 }
 
@@ -46,8 +47,8 @@ describe.runIf(process.platform === 'linux').concurrent('an acknowledged key tha
     ['it was deleted', 'gone', [...STEPS, 'del old timeout=30s']],
     ['the lab has wiped a node', 'gone', [...STEPS, 'wipe n2']],
     ['the lab has cut the power', 'gone', [...STEPS, 'powercut n2']],
-  ])('has no verdict if %s', { tags: 'deep' }, async ([, flaw, steps], context) => {
-    const { code, err, check } = await run(context, flaw, steps)
+  ])('has no verdict if %s', { tags: 'deep' }, async ([, flaw, steps]) => {
+    const { code, err, check } = await run(null, flaw, steps)
     expect([code, check.verdict], err).toEqual([4, 'unknown'])
   })
 })
