@@ -35,7 +35,9 @@ export class LabForecast {
       for (const [at, { line, command, says }] of steps.entries()) {
         if (at === 0 || says !== undefined) this.#parts.push(says ?? `${heading}.`)
         const plannedMs = plannedMsOf(command, steps[at + 1]?.command)
-        this.#steps.push({ line, kind: kindOf(command), plannedMs, part: this.#parts.length - 1 })
+        // The wait for one fault says nothing about the wait for several.
+        const kind = `${kindOf(command)}${plannedMs > 0 ? ', planned' : ''}`
+        this.#steps.push({ line, kind, plannedMs, part: this.#parts.length - 1 })
       }
     this.#steps.push({ line: null, kind: FINAL_PART, plannedMs: FINAL_CHECKS_MS, part: this.#parts.push(FINAL_PART) - 1 })
     this.plannedMs = this.#steps.reduce((sum, { plannedMs }) => sum + plannedMs, 0)
