@@ -101,7 +101,7 @@ export async function runCommand(
   const playUnseen: LabPlayer['playUnseen'] = async (some, testName, signal) => {
     const events: RunEvent[] = []
     const { shard: _ofRounds, ...undivided } = labRequest
-    const plain = { ...undivided, paths: some, jobs: 1, strict: false, recordsFailures: false, testNameOf: () => testName }
+    const plain = { ...undivided, paths: some, jobs: 1, strict: false, recordsFailures: false, areRounds: true, testNameOf: () => testName }
     const run = await context.modules.runLabs(plain, (event) => void events.push(event), signal)
     const show = (): void => {
       for (const event of events) onEvent(event)

@@ -74,7 +74,9 @@ export function inTurnPart(round: Round): string[] {
 
 /** Plays this many faults of one command each, and lets the last one run to its end. */
 export function turnCommands(round: Round, options: string, turns: number, faultMs: number): string[] {
-  const earlierMs = (turns - 1) * (faultMs + FAILOVERS_BETWEEN_TURNS * round.limits.failoverMs)
+  // The next turn waits until a killed server has started again.
+  const restartMs = hasExternalNodes(round) ? RECOVERY_SECONDS * 1000 : 0
+  const earlierMs = (turns - 1) * (faultMs + restartMs + FAILOVERS_BETWEEN_TURNS * round.limits.failoverMs)
   const seconds = RECOVERY_SECONDS + Math.ceil(earlierMs / 1000)
   return ['mark', ...strikeCommands(round, options, turns, seconds), `wait ${formatDuration(faultMs)}`, 'chaos stop']
 }

@@ -103,15 +103,16 @@ class ScenarioQueue {
 }
 
 /**
- * Orders the combinations as weighted fair queueing does: the n-th step from the end gets 1/n as many labs as the last. Ownership changes
- * in the last steps, and the faults of a round, which are timed from the action's start, seldom reach them.
+ * Orders the combinations as weighted fair queueing does: the n-th step from the end has the weight 1/(n+1). Ownership changes in the
+ * last steps, and the faults of a round, which are timed from the action's start, seldom reach them. The very last lines are often only
+ * those of a clean-up, so the weights fall slowly.
  */
 function combinationsOf(round: Round, scenario: Scenario, random: Random): ShortLab[] {
   const lateFirst = scenario.action.steps.toReversed()
   const faults = stepFaultsOf(round, scenario.nodes)
   const ranked = lateFirst.flatMap((step, fromEnd) => {
     const drawn = faults.map((fault) => ({ fault, position: random.next() * fault.cost })).sort((a, b) => a.position - b.position)
-    return drawn.map(({ fault }, turn) => ({ lab: { scenario, step, fault }, rank: (turn + 1) * (fromEnd + 1) }))
+    return drawn.map(({ fault }, turn) => ({ lab: { scenario, step, fault }, rank: (turn + 1) * (fromEnd + 2) }))
   })
   const withoutFault = lateFirst.slice(0, 1).map((step) => ({ scenario, step, fault: NO_FAULT }))
   return [...withoutFault, ...ranked.sort((a, b) => a.rank - b.rank).map(({ lab }) => lab)]

@@ -1,7 +1,7 @@
 /** The checks at the end of a lab: recovery from all faults, checks of node state, history checkers, and the `always` rules. */
 
+import { checkCatalog } from '../../checkers/catalog.ts'
 import { hasAcknowledgedOperation } from '../../history/final-reads.ts'
-import { NOTHING_LOST } from '../../models/id-workload.ts'
 import { ACTIONS_RECOVER, INVARIANTS_CHECK } from '../../protocol/mode-checks.ts'
 import type { CheckResult } from '../../report/result.ts'
 import type { RunClock } from '../../util/io/run-clock.ts'
@@ -45,7 +45,8 @@ export async function runFinalChecks(
   const hasExcusedBug = run.options.bug !== 'none' && labRun.excusesBug !== false
   await run.endSlowMotion()
   const runWithTimeout = async (name: string, work: () => Promise<readonly CheckResult[]>): Promise<void> => {
-    const timeoutMs = CHECK_TIMEOUT_MS * run.options.patience + (name === NOTHING_LOST ? longestRefusalWaitMs(run) : 0)
+    const timeoutMs =
+      CHECK_TIMEOUT_MS * run.options.patience + (checkCatalog.get(name)?.wantsReads === 'every-key' ? longestRefusalWaitMs(run) : 0)
     if (!signal.aborted) results.push(...((await withTimeout(run.clock, timeoutMs, signal, work())) ?? [timedOutResult(name, timeoutMs)]))
   }
   if (modeChecks) {

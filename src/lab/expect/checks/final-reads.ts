@@ -5,7 +5,6 @@
 import type { CheckSpec, Verdict } from '../../../checkers/checker.ts'
 import { withLeftOut } from '../../../checkers/scope.ts'
 import { isFinalRead } from '../../../history/final-reads.ts'
-import { NOTHING_LOST } from '../../../models/id-workload.ts'
 import { modeStores } from '../../../models/mode-stores.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { FinalReadScope } from '../../../protocol/mode.ts'
@@ -26,7 +25,7 @@ const DRAIN_PAUSE_MS = 1_000
 /** A shorter wait is not announced. */
 const SILENT_WAIT_MS = 1_000
 
-type ReadWish = Pick<CheckSpec, 'wantsReads' | 'of'> & Partial<Pick<CheckSpec, 'name'>>
+type ReadWish = Pick<CheckSpec, 'wantsReads' | 'of'>
 type Judge = () => Promise<TimedVerdict>
 
 interface Attempt {
@@ -54,16 +53,16 @@ async function judgeReads(run: Run, wish: ReadWish, judge: Judge, unsettled: str
   const attempt = (): Promise<Attempt> => readAndJudge(run, wish, judge)
   // At the end of a lab no command runs in the background, such as an action that locks a key while it moves it.
   const isEndOfRealLab = run.finalDrain !== 'never' && run.mode.driver !== undefined
-  const judgesRefusals = wish.name === NOTHING_LOST && isEndOfRealLab && unsettled === null
+  const judgesRefusals = wish.wantsReads === 'every-key' && isEndOfRealLab && unsettled === null
   const first = await (judgesRefusals ? outlastRefusals(run, attempt) : attempt())
   return first.checked.verdict.missed === true ? judgeMiss(run, first, unsettled, attempt) : first.checked
 }
 
 /** Repeats the attempt when refused keys are served again. If one stays refused, that is the violation. */
 async function outlastRefusals(run: Run, attempt: () => Promise<Attempt>): Promise<Attempt> {
-  // A `check` in the lab's last line has waited already.
-  const earlier = run.checked.get(NOTHING_LOST)
-  if (earlier?.verdict.kind === UNREADABLE) return { checked: earlier, judged: [], disagreement: null, gaps: null }
+  // Another check, or a `check` in the lab's last line, has waited already.
+  const earlier = [...run.checked.values()].find(({ verdict }) => verdict.kind === UNREADABLE)
+  if (earlier !== undefined) return { checked: earlier, judged: [], disagreement: null, gaps: null }
   let wait: RefusedKeyWait | undefined
   for (;;) {
     const last = await attempt()

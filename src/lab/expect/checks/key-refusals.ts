@@ -5,7 +5,7 @@ import { describeOperation } from '../../../checkers/explain/violation-phrases.t
 import type { HistoryOperation } from '../../../history/operation-pairing.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 
-/** The `Verdict.kind` of this finding of `nothing-lost`. */
+/** The `Verdict.kind` of this finding. */
 export const UNREADABLE = 'unreadable'
 
 const WRITES: readonly string[] = ['put', 'append', 'add', 'cas']
