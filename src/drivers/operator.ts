@@ -19,6 +19,8 @@ export interface ActionCall extends ActionRequest {
   readonly key: string
   /** Null if the command does not name the leader. */
   readonly leader: EndpointId | null
+  /** The client whose network faults apply if the command calls a front. */
+  readonly client: EndpointId
 }
 
 export interface ActionExit {

@@ -50,6 +50,7 @@ export class DirectServers {
       lastSenderTo: () => null,
       setClientProcess: ignore,
       addClientProcess: () => ignore,
+      addToolProcess: () => ignore,
       isLinked: () => true,
       shortConnections: { addToolRun: () => ignore },
     }

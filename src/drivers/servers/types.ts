@@ -65,8 +65,8 @@ export interface RunOptions {
   readonly timeoutMs?: number
   /** Resolves whatever the exit code is, and keeps the output out of the member's log. For a program that answers a question. */
   readonly isQuery?: boolean
-  /** Set if a kill of the member spares the program, like an operator's tool on another machine. */
-  readonly outlivesMember?: boolean
+  /** Set for an operator's tool, which runs on the machine of this client. A kill of the member spares it, and it calls fronts as that client. */
+  readonly operatorClient?: EndpointId
   /** Kills the program. */
   readonly signal?: AbortSignal
 }

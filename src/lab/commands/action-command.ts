@@ -7,6 +7,7 @@ import type { ActCommand } from '../language/command-ast.ts'
 import { commandParts, printCommand } from '../language/command-parts.ts'
 import { quoteIfNeeded } from '../language/parser/tokenizer.ts'
 import type { Run } from '../run/run.ts'
+import { FIRST_CLIENT } from '../run/run-options.ts'
 import { busyKey } from './busy-keys.ts'
 import { leadersOf } from './chaos/auto/cluster-roles.ts'
 import { type CommandScope, resolveOneNode } from './command-context.ts'
@@ -53,7 +54,7 @@ async function runCommand(run: Run, request: ActionRequest, key: string, signal:
   const operator = operatorOf(run)
   const leader = operator.needsLeader(request) ? await findLeader(run, request.number) : null
   if (leader === undefined) return fail('no-leader', `"${request.name}" names the leader, and no leader is known now`)
-  const exit = await operator.run({ ...request, key, leader }, signal)
+  const exit = await operator.run({ ...request, key, leader, client: FIRST_CLIENT }, signal)
   const output = exit.output.trim().slice(-MAX_OUTPUT_CHARACTERS)
   if (exit.code === 0) return output === '' ? ok() : value(output)
   const said = output === '' ? '' : `: ${output.replace(/\s+/g, ' ')}`

@@ -84,7 +84,8 @@ export class TcpRelay implements Network {
   readonly #pids = new Map<EndpointId, number>()
   readonly #clientPids = new Set<ProcessOf>()
   readonly #forgetClient = new Map<EndpointId, () => void>()
-  readonly #lookup = new CallerLookup(this.#pids, this.#clientPids)
+  readonly #toolPids = new Set<ProcessOf>()
+  readonly #lookup = new CallerLookup(this.#pids, { [Symbol.iterator]: () => [...this.#clientPids, ...this.#toolPids].values() })
   /** Keyed `host:port`. */
   readonly #listeners = new Map<string, RelayListener>()
   /** The listeners whose target passes from member to member. */
@@ -159,6 +160,13 @@ export class TcpRelay implements Network {
     const entry = [id, pid] as const
     this.#clientPids.add(entry)
     return () => void this.#clientPids.delete(entry)
+  }
+
+  /** Like `addClientProcess`, for an operator's tool. It may also call real addresses, so the bypass check leaves it out. */
+  addToolProcess(id: EndpointId, pid: number): () => void {
+    const entry = [id, pid] as const
+    this.#toolPids.add(entry)
+    return () => void this.#toolPids.delete(entry)
   }
 
   /** Declares that an application inside the lab's own process is this client. With two such clients, the relay cannot tell them apart. */

@@ -54,7 +54,7 @@ export interface ProgramRunnerOptions extends Pick<LauncherContext, 'start' | 'p
   readonly folders: DataFolders
   readonly cleaner: RunCleaner
   /** Is told which program's connections count as a member's or client's, and when tools run. */
-  readonly relay: Pick<TcpRelay, 'setProcess' | 'addClientProcess'> & {
+  readonly relay: Pick<TcpRelay, 'setProcess' | 'addClientProcess' | 'addToolProcess'> & {
     readonly shortConnections: Pick<TcpRelay['shortConnections'], 'addToolRun'>
   }
 }
@@ -197,13 +197,15 @@ export class ProgramRunner {
   async run(
     id: EndpointId,
     command: Command,
-    { timeoutMs = TOOL_TIMEOUT_MS, isQuery = false, outlivesMember = false, signal }: RunOptions = {},
+    { timeoutMs = TOOL_TIMEOUT_MS, isQuery = false, operatorClient, signal }: RunOptions = {},
   ): Promise<CommandResult> {
-    const endToolRun = this.#options.relay.shortConnections.addToolRun()
-    const program = await this.start(id, command, { isQuery, outlivesMember }).catch((error: unknown) => {
+    const { relay } = this.#options
+    const endToolRun = relay.shortConnections.addToolRun()
+    const program = await this.start(id, command, { isQuery, outlivesMember: operatorClient !== undefined }).catch((error: unknown) => {
       endToolRun()
       throw error
     })
+    const forgetCaller = operatorClient === undefined ? undefined : relay.addToolProcess(operatorClient, program.pid)
     let isLate = false
     const timer = setTimeout(() => {
       isLate = true
@@ -215,6 +217,7 @@ export class ProgramRunner {
     const exit = await program.exited
     signal?.removeEventListener('abort', kill)
     clearTimeout(timer)
+    forgetCaller?.()
     endToolRun()
     if (exit.code === 0 || isQuery) return { code: exit.code, stdout: exit.stdout, output: exit.output }
     const problem = isLate ? `did not finish within ${timeoutMs / 1000} s` : `ended with ${describeExit(exit)}`

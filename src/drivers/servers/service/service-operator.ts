@@ -23,7 +23,7 @@ export function serviceOperator(host: ServerHost, templates: ServiceTemplates, p
       const spec = specOf(request.name, request.node)
       assert(spec !== undefined, 'the lab runs an action only at a node that has it')
       const command = templates.actionCommand(spec.command, request)
-      const options = { isQuery: true, outlivesMember: true, timeoutMs: spec.withinMs, signal }
+      const options = { isQuery: true, operatorClient: request.client, timeoutMs: spec.withinMs, signal }
       const { code, output } = await host.run(request.node, command, options)
       return { code, output: host.secrets.mask(output) }
     },

@@ -55,6 +55,17 @@ describe.runIf(process.platform === 'linux')("an operator's commands", () => {
     expect(JSON.stringify(suite)).not.toContain('orders-eu-7')
   })
 
+  test('reach a front while the links between the nodes have a fault, unless c0 is cut off', async () => {
+    const call = ['node', './admin.mjs', 'http://{front}:{port.client}/compact']
+    const { code, err } = await operatedService({ actions: { call, brief: { run: call, within: '1s' } } }).run([
+      'cut n2 | rest',
+      'act n2 call',
+      'cut c0 | n2',
+      'act n2 brief\nunknown timeout',
+    ])
+    expect(code, err).toBe(0)
+  })
+
   test('outlive their node', async () => {
     const { code, err } = await operatedService({
       actions: { wait: ['sh', '-c', 'touch began; until test -e killed; do sleep 0.05; done'] },
