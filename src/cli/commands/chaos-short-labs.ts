@@ -3,10 +3,10 @@ import { SHORT_LABS_PER_ROUND } from '../../lab/chaos-rounds/default-rounds.ts'
 import { followedBy } from '../../lab/chaos-rounds/hunt.ts'
 import { type Round, type RoundSpec, roundAsGiven } from '../../lab/chaos-rounds/round.ts'
 import { writeShortLab } from '../../lab/chaos-rounds/round-files.ts'
-import { Findings } from '../../lab/minimise/findings.ts'
 import { MAX_REAL_JOBS } from '../../lab/minimise/trials.ts'
-import { markAsLatest, removeRunFolder } from '../../lab/run/recording/run-folder.ts'
+import { holdRunFolder, markAsLatest, removeRunFolder } from '../../lab/run/recording/run-folder.ts'
 import type { ActionSteps, FailedAction } from '../../lab/short-labs/action-steps.ts'
+import { hasFindingOf, mostRepeatable, type Played, REPEATS } from '../../lab/short-labs/repeating-lab.ts'
 import { outcomeOf, whyUndecided } from '../../lab/short-labs/short-lab-outcome.ts'
 import { ShortLabPlan } from '../../lab/short-labs/short-lab-plan.ts'
 import { type ShortLab, shortLabText, shortLabTitle } from '../../lab/short-labs/short-lab-text.ts'
@@ -17,15 +17,18 @@ import type { RunResult, SuiteResult } from '../../report/result.ts'
 import { shortLabWarnings } from '../../report/short-lab-coverage.ts'
 import type { LabWarning } from '../../report/warning.ts'
 import { exit } from '../../util/exit-code-table.ts'
-import { LinkedAbortSignal } from '../../util/io/linked-abort-signal.ts'
 import { displayPath } from '../../util/io/user-script-files.ts'
 import { plural } from '../../util/plural.ts'
 import type { ChaosFlags } from '../flags/chaos-flags.ts'
 import { ownClusterOptions } from './chaos-failover-time.ts'
-import type { LabPlayer } from './run.ts'
+import type { LabPlayer, UnseenRun } from './run.ts'
 
 /** In a long hunt, a round begins at the latest after this time. */
 const MAX_SHARE_MS = 600_000
+/** How long the search for a lab that always repeats a finding may take. */
+const MAX_REPEATING_MS = 300_000
+
+type PlayedLab = Played & UnseenRun
 
 export interface ShortLabBudget {
   readonly player: LabPlayer
@@ -41,7 +44,12 @@ export class ShortLabs {
   readonly #flags: ChaosFlags
   readonly #budget: ShortLabBudget
   readonly #startedMs = performance.now()
-  readonly #findings = new Findings()
+  readonly #jobs: number
+  /** The first lab of each finding. */
+  readonly #shown: SuiteResult[] = []
+  readonly #failedFolders = new Set<string>()
+  /** A repeat of a lab keeps its number, and so its seed and file. */
+  readonly #numbers = new Map<ShortLab, number>()
   readonly #warnings: LabWarning[] = []
   #plan: ShortLabPlan | null = null
   #begun = 0
@@ -53,6 +61,7 @@ export class ShortLabs {
     this.#round = roundAsGiven(spec)
     this.#flags = flags
     this.#budget = budget
+    this.#jobs = flags.jobs ?? MAX_REAL_JOBS
   }
 
   /** Plays short labs, unless they have had more time than the rounds. Resolves to a result with those that failed, or else to null. */
@@ -90,21 +99,15 @@ export class ShortLabs {
     const discovery = { round, options: ownClusterOptions(this.#spec, this.#flags), signal: player.signal }
     const actions: ActionSteps[] = []
     player.print(['', 'Running each action without faults, over slow links, to find its steps.'])
-    for (const name of round.actions) {
-      player.showProgress(`finding the steps of ${name}`)
-      const found = await discoverSteps(name, discovery)
-      if (found === null) {
-        // The first round meets the same problem, and reports it with its logs and exit code.
-        if (!player.signal.aborted) this.#warn('undecided-short-labs', `the service did not start or serve, so "${name}" got no short labs`)
-        break
-      }
-      if ('answer' in found) {
-        this.#reportFailure(found)
-        continue
-      }
+    player.showProgress('finding the steps of the actions')
+    const isComplete = await discoverSteps(discovery, (found) => {
+      if ('answer' in found) return this.#reportFailure(found)
       player.print(found.flatMap((action) => this.#stepLines(action)))
       actions.push(...found)
-    }
+    })
+    // The first round meets the same problem, and reports it with its logs and exit code.
+    if (!isComplete && !player.signal.aborted)
+      this.#warn('undecided-short-labs', 'the service did not start or serve on a new cluster, so not every action got short labs')
     // Each machine of a split run takes the faults in another order.
     return new ShortLabPlan(round, actions, `${this.#spec.seed}/${this.#flags.shard?.part ?? 0}`, SHORT_LABS_PER_ROUND)
   }
@@ -126,63 +129,92 @@ export class ShortLabs {
 
   async #playUntil(plan: ShortLabPlan, endMs: number): Promise<RunResult> {
     const { player } = this.#budget
-    const { keepGoing, jobs = MAX_REAL_JOBS } = this.#flags
-    const failure = new AbortController()
-    const stopping = new LinkedAbortSignal(player.signal, failure.signal)
+    const goesOn = (): boolean => !player.signal.aborted && !this.#isExhausted && performance.now() < endMs
     let failed = player.empty
-    const work = async (): Promise<void> => {
-      while (!stopping.signal.aborted && performance.now() < endMs) {
-        const lab = this.#begun < this.#maxLabs ? plan.next() : null
-        this.#isExhausted = lab === null
-        if (lab === null) return
-        const run = await this.#play(plan, lab, stopping.signal)
-        if (run === null) continue
-        failed = followedBy(failed, run)
-        if (keepGoing !== true) failure.abort()
+    while (goesOn() && (failed.suites.length === 0 || this.#flags.keepGoing === true))
+      for (const first of await this.#playUntilFinding(plan, goesOn)) {
+        if (this.#isNew(first.suite)) failed = followedBy(failed, await this.#showMostRepeatable(plan, first))
       }
-    }
-    await Promise.all(Array.from({ length: jobs }, work)).finally(() => stopping.release())
+    this.#removeFolders(failed.suites)
     const folder = failed.suites.at(-1)?.folder
     if (folder != null) markAsLatest(folder)
     return failed
   }
 
-  /** Resolves to the lab's result if the user must see it whole. */
-  async #play(plan: ShortLabPlan, lab: ShortLab, signal: AbortSignal): Promise<RunResult | null> {
-    const { player } = this.#budget
-    const number = ++this.#begun
-    if (number === 1) player.print(['', 'Short labs, each with a fault at one step:'])
-    player.showProgress(`short lab ${number}${Number.isFinite(this.#maxLabs) ? ` of up to ${this.#maxLabs}` : ''}: ${shortLabTitle(lab)}`)
-    const spec = { ...this.#spec, seed: this.#spec.seed + number - 1 }
-    const paths = writeShortLab(spec, shortLabText(spec, this.#round, lab), this.#flags.folder ?? '.')
-    const { run, show } = await player.playUnseen(paths, `chaos.short-lab-${number}`, signal)
-    const [suite] = run.suites as [SuiteResult]
-    const code = exitOfSuite(suite)
-    if (code === exit.interrupted) return removeFolder(suite)
-    const outcome = outcomeOf(suite)
-    plan.record(lab, outcome)
-    // With `--keep-going`, a hunt may meet one finding in hundreds of labs.
-    if (code === exit.failed && this.#isNew(suite)) {
-      show()
-      return run
+  /** Resolves to the labs that have failed. Those that run beside the first one run to their end. */
+  async #playUntilFinding(plan: ShortLabPlan, goesOn: () => boolean): Promise<PlayedLab[]> {
+    const failed: PlayedLab[] = []
+    const work = async (): Promise<void> => {
+      while (goesOn() && failed.length === 0) {
+        const lab = this.#begun < this.#maxLabs ? plan.next() : null
+        this.#isExhausted = lab === null
+        const played = lab === null ? null : await this.#play(lab)
+        if (played === null) return
+        plan.record(played.lab, outcomeOf(played.suite))
+        if (exitOfSuite(played.suite) === exit.failed) failed.push(played)
+      }
     }
-    const mark = { judged: code === exit.failed ? '✗' : '✓', missed: '-', undecided: '?' }[outcome]
-    player.print([`  ${mark} ${shortLabTitle(lab)}  ${outcome === 'missed' ? 'the step did not come' : formatReportDuration(suite.ms)}`])
-    if (outcome !== 'undecided') return removeFolder(suite)
-    player.print([`      ${whyUndecided(suite)}`, `      ${displayPath(suite.file)}`])
-    return null
+    await Promise.all(Array.from({ length: this.#jobs }, work))
+    return failed
   }
 
-  /** A failure without a violation, such as that of `expect recovered`, always counts as new. */
+  async #showMostRepeatable(plan: ShortLabPlan, first: PlayedLab): Promise<RunResult> {
+    const { player } = this.#budget
+    player.print([
+      `That lab failed. Running it ${REPEATS} more times, and similar labs if it does not always fail. ctrl-c shows the failure now.`,
+    ])
+    const endMs = performance.now() + MAX_REPEATING_MS
+    const { run, failed, of } = await mostRepeatable(first, { plan, jobs: this.#jobs, endMs, play: (lab) => this.#play(lab) })
+    const replays = of === 0 ? undefined : `it failed again in ${failed} of ${plural(of, 'run')}`
+    run.show(replays)
+    if (replays !== undefined) player.print([`    repeats   ${replays}`])
+    return run.result
+  }
+
+  /** Prints one line about the lab. Resolves to null after ctrl-c. */
+  async #play(lab: ShortLab): Promise<PlayedLab | null> {
+    const { player } = this.#budget
+    if (player.signal.aborted) return null
+    const number = this.#numbers.get(lab) ?? ++this.#begun
+    if (this.#numbers.size === 0) player.print(['', 'Short labs, each with a fault at one step:'])
+    this.#numbers.set(lab, number)
+    player.showProgress(
+      `short lab ${number}${number <= this.#maxLabs && Number.isFinite(this.#maxLabs) ? ` of ${this.#maxLabs}` : ''}: ${shortLabTitle(lab)}`,
+    )
+    const spec = { ...this.#spec, seed: this.#spec.seed + number - 1 }
+    const paths = writeShortLab(spec, shortLabText(spec, this.#round, lab), this.#flags.folder ?? '.')
+    const { result, show } = await player.playUnseen(paths, `chaos.short-lab-${number}`)
+    const [suite] = result.suites as [SuiteResult]
+    const code = exitOfSuite(suite)
+    const outcome = outcomeOf(suite)
+    if (code !== exit.interrupted) player.print(outcomeLines(lab, suite))
+    if (suite.folder !== null && code === exit.failed) {
+      holdRunFolder(suite.folder)
+      this.#failedFolders.add(suite.folder)
+    }
+    // The folders of hundreds of short labs would displace those of the user's earlier runs.
+    else if (suite.folder !== null && (outcome !== 'undecided' || code === exit.interrupted)) removeRunFolder(suite.folder)
+    return code === exit.interrupted ? null : { lab, suite, result, show }
+  }
+
+  /** Removes the folders of the failed labs that were not shown. */
+  #removeFolders(shown: readonly SuiteResult[]): void {
+    for (const folder of this.#failedFolders) if (!shown.some((suite) => suite.folder === folder)) removeRunFolder(folder)
+    this.#failedFolders.clear()
+  }
+
+  /** With `--keep-going`, a hunt may meet one finding in hundreds of labs. */
   #isNew(suite: SuiteResult): boolean {
-    const countOf = (): number => this.#findings.all.reduce((sum, { rounds }) => sum + rounds, 0)
-    const before = countOf()
-    return this.#findings.add(suite) !== undefined || countOf() === before
+    if (this.#shown.some((earlier) => hasFindingOf(earlier, suite) && hasFindingOf(suite, earlier))) return false
+    this.#shown.push(suite)
+    return true
   }
 }
 
-/** The folders of hundreds of short labs would displace those of the user's earlier runs. */
-function removeFolder({ folder }: SuiteResult): null {
-  if (folder !== null) removeRunFolder(folder)
-  return null
+function outcomeLines(lab: ShortLab, suite: SuiteResult): string[] {
+  const outcome = outcomeOf(suite)
+  if (outcome === 'missed') return [`  - ${shortLabTitle(lab)}  the step did not come`]
+  const line = `${shortLabTitle(lab)}  ${formatReportDuration(suite.ms)}`
+  if (outcome === 'undecided') return [`  ? ${line}`, `      ${whyUndecided(suite)}`, `      ${displayPath(suite.file)}`]
+  return [`  ${exitOfSuite(suite) === exit.failed ? '✗' : '✓'} ${line}`]
 }

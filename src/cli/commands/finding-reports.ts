@@ -20,15 +20,18 @@ export class FindingReports {
     this.#context = context
   }
 
-  /** `result` must be masked. */
-  add(result: SuiteResult): void {
+  /** `result` must be masked. `replays` says how often its lab has failed again. */
+  add(result: SuiteResult, replays?: string): void {
     const finding = this.#findings.add(result)
     if (finding !== undefined) this.headings.push(finding)
     // The folders of a frequent finding would displace that of a rare one. The writer of a page releases a folder, so each round holds all.
     for (const { folder } of this.headings) holdRunFolder(folder)
     if (finding === undefined) return
     this.#writing = this.#writing
-      .then(async () => void this.#files.set(finding.folder, await (await import('./minimise.ts')).reportOriginal(this.#context, finding)))
+      .then(
+        async () =>
+          void this.#files.set(finding.folder, await (await import('./minimise.ts')).reportOriginal(this.#context, finding, replays)),
+      )
       .catch((error: unknown) => printLine(this.#context.stderr, `splitbrain: no bug report was written: ${messageOf(error)}`))
   }
 

@@ -84,8 +84,8 @@ export async function minimiseAfterRun(
 }
 
 /** Writes the bug report of a run as it happened, and resolves to its path. */
-export async function reportOriginal(context: CliContext, request: MinimiseRequest): Promise<string> {
-  return (await writeOriginalReport(context, request, await shrinkableRecording(request), NO_REPLAYS)).file
+export async function reportOriginal(context: CliContext, request: MinimiseRequest, replays = NO_REPLAYS): Promise<string> {
+  return (await writeOriginalReport(context, request, await shrinkableRecording(request), replays)).file
 }
 
 function writeOriginalReport({ env }: CliContext, request: MinimiseRequest, recording: Recording, replays: string): Promise<WrittenReport> {

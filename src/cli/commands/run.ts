@@ -52,8 +52,14 @@ export interface LabPlayer extends SuiteOutput {
   /** The result of a run without labs. */
   readonly empty: RunResult
   play(paths: readonly string[]): Promise<RunResult>
-  /** Runs a lab without any output. `show` then prints it, and gives it its page and report. */
-  playUnseen(paths: readonly string[], testName: string, signal: AbortSignal): Promise<{ readonly run: RunResult; show(): void }>
+  /** Runs a lab without any output. */
+  playUnseen(paths: readonly string[], testName: string): Promise<UnseenRun>
+}
+
+export interface UnseenRun {
+  readonly result: RunResult
+  /** Prints the lab, and gives it its page and bug report. `replays` tells that report how often the failure came back. */
+  show(replays?: string): void
 }
 
 export interface SuiteOutput {
@@ -86,7 +92,7 @@ export async function runCommand(
   checkWritable(outputs.keys())
   const print = (lines: readonly string[]): void => printLines(humanOutput, fitToTerminal(context, lines))
   const roundProgress = new RoundProgress(progress, (text) => print([text]))
-  const onEvent = (event: RunEvent): void => {
+  const onEvent = (event: RunEvent, replays?: string): void => {
     roundProgress.onEvent(event)
     if (event.type === 'suite-end') progress.done(suiteName(event.result))
     print(progressLines(forTerminal(event, request), request.jobs))
@@ -95,22 +101,23 @@ export async function runCommand(
     if (event.type !== 'suite-end') return
     if (skipsPassedPages !== true || exitOfSuite(event.result) !== exit.passed) pages?.add(event.result)
     else pages?.skip(event.result)
-    findings?.add(event.result)
+    findings?.add(event.result, replays)
   }
   const output: SuiteOutput = { print, showProgress: (text) => progress.show(text) }
-  const playUnseen: LabPlayer['playUnseen'] = async (some, testName, signal) => {
+  const playUnseen = async (some: readonly string[], testName: string, signal: AbortSignal): Promise<UnseenRun> => {
     const events: RunEvent[] = []
     const { shard: _ofRounds, ...undivided } = labRequest
     const plain = { ...undivided, paths: some, jobs: 1, strict: false, recordsFailures: false, areRounds: true, testNameOf: () => testName }
-    const run = await context.modules.runLabs(plain, (event) => void events.push(event), signal)
-    const show = (): void => {
-      for (const event of events) onEvent(event)
+    const result = await context.modules.runLabs(plain, (event) => void events.push(event), signal)
+    const show = (replays?: string): void => {
+      for (const event of events) onEvent(event, replays)
     }
-    return { run, show }
+    return { result, show }
   }
   const runLabs = (signal: AbortSignal): Promise<RunResult> => {
     const play = (some: readonly string[]): Promise<RunResult> => context.modules.runLabs({ ...request, paths: some }, onEvent, signal)
-    return playAll?.({ ...output, signal, empty: emptyRun(request), play, playUnseen }) ?? play(request.paths)
+    const player: LabPlayer = { ...output, signal, empty: emptyRun(request), play, playUnseen: (...lab) => playUnseen(...lab, signal) }
+    return playAll?.(player) ?? play(request.paths)
   }
   const runAll = async (signal: AbortSignal): Promise<RunResult> => {
     if (firstSuite === undefined) return runLabs(signal)

@@ -6,7 +6,7 @@ import type { ActionStep, ActionSteps } from './action-steps.ts'
 import { overlapScenarios, type Scenario, singleScenarios } from './scenarios.ts'
 import type { ShortLabOutcome } from './short-lab-outcome.ts'
 import { type ShortLab, scenarioName } from './short-lab-text.ts'
-import { NO_FAULT, stepFaultsOf } from './step-faults.ts'
+import { NO_FAULT, type StepFault, stepFaultsOf } from './step-faults.ts'
 
 /** A step that has not come in this many labs, and never in any, is given up. */
 const MAX_MISSES = 2
@@ -38,8 +38,17 @@ export class ShortLabPlan {
     return (leastPlayed(preferred) ?? leastPlayed(other))?.take() ?? null
   }
 
+  /** Returns another combination with the actions of this lab, or null if none is left. */
+  nextLike(lab: ShortLab): ShortLab | null {
+    return this.#queueOf(lab)?.take() ?? null
+  }
+
   record(lab: ShortLab, outcome: ShortLabOutcome): void {
-    this.#queues.find(({ scenario }) => scenario === lab.scenario)?.record(lab, outcome)
+    this.#queueOf(lab)?.record(lab, outcome)
+  }
+
+  #queueOf(lab: ShortLab): ScenarioQueue | undefined {
+    return this.#queues.find(({ scenario }) => scenario === lab.scenario)
   }
 
   get #queues(): ScenarioQueue[] {
@@ -51,26 +60,40 @@ function leastPlayed(queues: readonly ScenarioQueue[]): ScenarioQueue | undefine
   return queues.filter(({ isEmpty }) => !isEmpty).sort((a, b) => a.taken - b.taken)[0]
 }
 
+/** The combinations of one step. */
+interface StepQueue {
+  readonly step: ActionStep
+  readonly untried: ShortLab[]
+  taken: number
+  readonly outcomes: ShortLabOutcome[]
+}
+
 class ScenarioQueue {
   readonly scenario: Scenario
   taken = 0
   readonly #combinations: number
-  readonly #outcomes: { readonly lab: ShortLab; readonly outcome: ShortLabOutcome }[] = []
-  #untried: ShortLab[]
+  /** The last step comes first. */
+  readonly #steps: readonly StepQueue[]
+  readonly #retried = new Set<ShortLab>()
 
   constructor(round: Round, scenario: Scenario, random: Random) {
     this.scenario = scenario
-    this.#untried = combinationsOf(round, scenario, random)
-    this.#combinations = this.#untried.length
+    const faults = stepFaultsOf(round, scenario.nodes)
+    this.#steps = scenario.action.steps.toReversed().map((step, fromEnd) => {
+      const ordered = [...(fromEnd === 0 ? [NO_FAULT] : []), ...inDrawnOrder(faults, random)]
+      return { step, untried: ordered.map((fault) => ({ scenario, step, fault })), taken: 0, outcomes: [] }
+    })
+    this.#combinations = this.#steps.flatMap(({ untried }) => untried).length
   }
 
   get isEmpty(): boolean {
-    return this.#untried.length === 0
+    return this.#nextStep() === undefined
   }
 
   get coverage(): ShortLabCoverage {
     const { action, beside } = this.scenario
-    const count = (wanted: ShortLabOutcome): number => this.#outcomes.filter(({ outcome }) => outcome === wanted).length
+    const outcomes = this.#steps.flatMap((queue) => queue.outcomes)
+    const count = (wanted: ShortLabOutcome): number => outcomes.filter((outcome) => outcome === wanted).length
     return {
       name: scenarioName(this.scenario),
       actions: [action.call, ...beside].map(({ name }) => name),
@@ -83,37 +106,37 @@ class ScenarioQueue {
   }
 
   take(): ShortLab | undefined {
+    const queue = this.#nextStep()
+    if (queue === undefined) return undefined
     this.taken++
-    return this.#untried.shift()
+    queue.taken++
+    return queue.untried.shift()
   }
 
-  /** A combination whose step did not come gets one more try, after all others. */
+  /** A combination whose step did not come gets one more try. */
   record(lab: ShortLab, outcome: ShortLabOutcome): void {
-    const isFirstTry = !this.#outcomes.some((earlier) => earlier.lab === lab)
-    this.#outcomes.push({ lab, outcome })
-    if (outcome !== 'missed') return
-    if (isFirstTry) this.#untried.push(lab)
-    if (this.#neverComes(lab.step)) this.#untried = this.#untried.filter(({ step }) => step !== lab.step)
+    const queue = this.#steps.find(({ step }) => step === lab.step)
+    queue?.outcomes.push(outcome)
+    if (outcome !== 'missed' || this.#retried.has(lab)) return
+    this.#retried.add(lab)
+    queue?.untried.push(lab)
   }
 
-  #neverComes(step: ActionStep): boolean {
-    const tries = this.#outcomes.filter(({ lab }) => lab.step === step)
-    return tries.length >= MAX_MISSES && tries.every(({ outcome }) => outcome === 'missed')
+  /**
+   * Chooses as weighted fair queueing does: the n-th step from the end has the weight 1/(n+1). Ownership changes in the last steps, and
+   * the faults of a round, which are timed from the action's start, seldom reach them. The very last lines are often only those of a
+   * clean-up, so the weights fall slowly. A step that has only been missed waits for all others, since overlapping actions may block it.
+   */
+  #nextStep(): StepQueue | undefined {
+    const isOnlyMissed = ({ outcomes }: StepQueue): boolean => outcomes.length > 0 && outcomes.every((outcome) => outcome === 'missed')
+    const reachable = this.#steps.filter((queue) => !isOnlyMissed(queue))
+    const ranked = reachable.map((queue, fromEnd) => ({ queue, rank: (queue.taken + 1) * (fromEnd + 2) })).sort((a, b) => a.rank - b.rank)
+    const doubtful = this.#steps.filter((queue) => isOnlyMissed(queue) && queue.taken < MAX_MISSES)
+    return [...ranked.map(({ queue }) => queue), ...doubtful].find(({ untried }) => untried.length > 0)
   }
 }
 
-/**
- * Orders the combinations as weighted fair queueing does: the n-th step from the end has the weight 1/(n+1). Ownership changes in the
- * last steps, and the faults of a round, which are timed from the action's start, seldom reach them. The very last lines are often only
- * those of a clean-up, so the weights fall slowly.
- */
-function combinationsOf(round: Round, scenario: Scenario, random: Random): ShortLab[] {
-  const lateFirst = scenario.action.steps.toReversed()
-  const faults = stepFaultsOf(round, scenario.nodes)
-  const ranked = lateFirst.flatMap((step, fromEnd) => {
-    const drawn = faults.map((fault) => ({ fault, position: random.next() * fault.cost })).sort((a, b) => a.position - b.position)
-    return drawn.map(({ fault }, turn) => ({ lab: { scenario, step, fault }, rank: (turn + 1) * (fromEnd + 2) }))
-  })
-  const withoutFault = lateFirst.slice(0, 1).map((step) => ({ scenario, step, fault: NO_FAULT }))
-  return [...withoutFault, ...ranked.sort((a, b) => a.rank - b.rank).map(({ lab }) => lab)]
+function inDrawnOrder(faults: readonly StepFault[], random: Random): StepFault[] {
+  const drawn = faults.map((fault) => ({ fault, position: random.next() * fault.cost }))
+  return drawn.sort((a, b) => a.position - b.position).map(({ fault }) => fault)
 }

@@ -1,4 +1,5 @@
 /** Runs an action without faults, over slow links, on a cluster of its own, and returns its steps. */
+import type { ServerLogLine } from '../../drivers/driver.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import { MAX_ACTION_NUMBER } from '../../protocol/mode-chaos.ts'
 import { seededRandom } from '../../protocol/random.ts'
@@ -13,7 +14,7 @@ import { Lab } from '../lab.ts'
 import type { RunOptions } from '../run/run-options.ts'
 import type { ActionCall, ActionSteps, FailedAction } from './action-steps.ts'
 import { loadIsServed, PAUSE_LOAD, slowLinks } from './short-lab-text.ts'
-import { type StepSource, StepWatch } from './step-watch.ts'
+import { linesSince, type StepSource, StepWatch } from './step-watch.ts'
 
 /** A fault then has a window of 200 ms after each message, which a busy machine also hits. */
 const SLOW_LINK_MS = 200
@@ -47,20 +48,63 @@ export interface DiscoveryOptions {
   readonly signal: AbortSignal
 }
 
-/** Resolves to one entry, or to one for the leader and one for a follower. Null if the service does not start or serve, or the signal aborts. */
-export async function discoverSteps(name: string, discovery: DiscoveryOptions): Promise<readonly ActionSteps[] | FailedAction | null> {
+interface Discovery extends DiscoveryOptions {
+  usualLines(): readonly ServerLogLine[]
+}
+
+/** One entry, or one for the leader and one for a follower. */
+export type Discovered = readonly ActionSteps[] | FailedAction
+
+/** Calls `onAction` for each action of the round in turn. Resolves to false if the service does not start or serve, or the signal aborts. */
+export async function discoverSteps(given: DiscoveryOptions, onAction: (found: Discovered) => void): Promise<boolean> {
+  const { round, signal } = given
   try {
-    const found = await discoverAtAllPlaces(name, discovery)
-    return discovery.signal.aborted ? null : found
+    // A control cluster shows what the servers log by themselves, such as a checkpoint some seconds after their start.
+    await underLoad(given, async (control, execute) => {
+      await execute(slowLinks(slowLinkMsOf(round)))
+      const fromNs = control.run.clock.nowNs()
+      const discovery = { ...given, usualLines: () => linesSince(control.run, fromNs) }
+      for (const name of round.actions) {
+        const found = await discoverAtAllPlaces(name, discovery)
+        signal.throwIfAborted()
+        onAction(found)
+      }
+    })
+    return true
   } catch (error) {
-    if (discovery.signal.aborted || error instanceof EnvironmentFailure || error instanceof NodeDidNotStart) return null
+    if (signal.aborted || error instanceof EnvironmentFailure || error instanceof NodeDidNotStart) return false
     throw error
   }
 }
 
-async function discoverAtAllPlaces(name: string, discovery: DiscoveryOptions): Promise<readonly ActionSteps[] | FailedAction> {
-  const { mode, choices } = discovery.round
-  const slowMs = Math.min(SLOW_LINK_MS, Math.round((choices.failoverMs ?? Number.POSITIVE_INFINITY) / DELAYS_PER_FAILOVER))
+/** Starts a cluster with the load of a short lab, and closes it after the work. `execute` rejects if its command does not succeed. */
+async function underLoad<Result>(
+  { round, options, signal }: DiscoveryOptions,
+  work: (lab: Lab, execute: (line: string) => Promise<void>) => Promise<Result>,
+): Promise<Result> {
+  signal.throwIfAborted()
+  const lab = await Lab.open({ ...options, realTime: true }, undefined, signal)
+  const execute = async (line: string): Promise<void> => {
+    const { status, text } = await lab.do(line, { signal })
+    if (status !== 'ok') throw new EnvironmentFailure(`"${line}" answered: ${text}`)
+  }
+  try {
+    await waitUntilReady(lab, signal)
+    await execute(shortLabLoad(round))
+    await execute(loadIsServed(round))
+    return await work(lab, execute)
+  } finally {
+    await lab.close()
+  }
+}
+
+function slowLinkMsOf({ choices: { failoverMs = Number.POSITIVE_INFINITY } }: Round): number {
+  return Math.min(SLOW_LINK_MS, Math.round(failoverMs / DELAYS_PER_FAILOVER))
+}
+
+async function discoverAtAllPlaces(name: string, discovery: Discovery): Promise<Discovered> {
+  const { mode } = discovery.round
+  const slowMs = slowLinkMsOf(discovery.round)
   const hasOneLeader = knowsLeaders(mode) && mode.topology?.leaderLabels !== undefined
   const byRole: ActionSteps[] = []
   for (const place of hasOneLeader ? ([LEAD, FOLLOWER] as const) : []) {
@@ -75,7 +119,7 @@ async function discoverAtAllPlaces(name: string, discovery: DiscoveryOptions): P
 }
 
 /** The traffic of the load hides that of the action, so a quiet server gets a second cluster, on which the load pauses. */
-async function discoverAt(attempt: Omit<Attempt, 'source'>, discovery: DiscoveryOptions): Promise<ActionSteps | FailedAction> {
+async function discoverAt(attempt: Omit<Attempt, 'source'>, discovery: Discovery): Promise<ActionSteps | FailedAction> {
   const logged = await onNewCluster({ ...attempt, source: 'log' }, discovery)
   // One of the steps is the end of the action's program.
   if (!('steps' in logged) || logged.steps.length > MIN_LOG_STEPS) return logged
@@ -83,19 +127,11 @@ async function discoverAt(attempt: Omit<Attempt, 'source'>, discovery: Discovery
   return 'steps' in withTurns && withTurns.steps.length > logged.steps.length ? withTurns : logged
 }
 
-async function onNewCluster(attempt: Attempt, { round, options, signal }: DiscoveryOptions): Promise<ActionSteps | FailedAction> {
+function onNewCluster(attempt: Attempt, discovery: Discovery): Promise<ActionSteps | FailedAction> {
   const { name, place, delayMs, source } = attempt
-  signal.throwIfAborted()
-  const lab = await Lab.open({ ...options, realTime: true }, undefined, signal)
-  const { run } = lab
-  const execute = async (line: string): Promise<void> => {
-    const { status, text } = await lab.do(line, { signal })
-    if (status !== 'ok') throw new EnvironmentFailure(`"${line}" answered: ${text}`)
-  }
-  try {
-    await waitUntilReady(lab, signal)
-    await execute(shortLabLoad(round))
-    await execute(loadIsServed(round))
+  const { round, usualLines, signal } = discovery
+  return underLoad(discovery, async (lab, execute) => {
+    const { run } = lab
     for (const line of source === 'log' ? [] : PAUSE_LOAD) await execute(line)
     const names = place === 'anywhere' ? new Map(run.cluster.ids.map((id) => [id, id])) : await bindRoles(lab, signal)
     const able = operatorOf(run).nodesWith(name)
@@ -103,7 +139,7 @@ async function onNewCluster(attempt: Attempt, { round, options, signal }: Discov
     let failure: FailedAction = { name, tries: 0, command: `act ${name}`, answer: 'no such node has the action' }
     if (calls.length === 0) return failure
     await execute(slowLinks(delayMs))
-    const watch = await StepWatch.begin(run, { delayMs, source, names, signal })
+    const watch = await StepWatch.begin(run, { delayMs, source, names, usualLines, signal })
     const endMs = run.clock.nowMs() + TRIES_MS
     for (const call of calls) {
       const command = actLine(call, call.key)
@@ -119,9 +155,7 @@ async function onNewCluster(attempt: Attempt, { round, options, signal }: Discov
       if (run.clock.nowMs() > endMs || signal.aborted) break
     }
     return failure
-  } finally {
-    await lab.close()
-  }
+  })
 }
 
 /** Returns the name of the leader and of one follower, by id. It is empty if the cluster lacks either. */

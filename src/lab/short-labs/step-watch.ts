@@ -27,6 +27,8 @@ interface WatchOptions {
   readonly source: StepSource
   /** The nodes that a lab can name, with these names. */
   readonly names: ReadonlyMap<EndpointId, string>
+  /** Returns what an older cluster has logged without any action, which includes the lines of background tasks. */
+  usualLines(): readonly ServerLogLine[]
   readonly signal: AbortSignal
 }
 
@@ -38,7 +40,7 @@ interface TimedStep extends ActionStep {
 export class StepWatch {
   readonly #run: Run
   readonly #options: WatchOptions
-  readonly #usualLines: readonly ServerLogLine[]
+  readonly #earlierLines: readonly ServerLogLine[]
   readonly #usual: { readonly fromNs: number; readonly toNs: number }
 
   /** Resolves once it has seen what the cluster does without the action. */
@@ -51,7 +53,7 @@ export class StepWatch {
   private constructor(run: Run, options: WatchOptions, fromNs: number) {
     this.#run = run
     this.#options = options
-    this.#usualLines = this.#linesSince(fromNs)
+    this.#earlierLines = linesSince(run, fromNs)
     // Answers to the last requests of the load may still travel in the first half.
     this.#usual = { fromNs: (fromNs + run.clock.nowNs()) / 2, toNs: run.clock.nowNs() }
   }
@@ -62,7 +64,7 @@ export class StepWatch {
     const { signal } = this.#options
     const endedNs = clock.nowNs()
     const lastSignNs = (): number => {
-      const lines = distinctLines({ usual: this.#usualLines, during: this.#linesSince(beganNs) })
+      const lines = distinctLines({ usual: this.#usualLines, during: linesSince(this.#run, beganNs) })
       return [...lines, ...this.#turnSteps(beganNs, endedNs, node)].reduce((latest, { atNs }) => Math.max(latest, atNs), endedNs)
     }
     const isOver = (): boolean => clock.nowNs() >= Math.min(lastSignNs() + SILENCE_MS * 1e6, endedNs + MAX_AFTERMATH_MS * 1e6)
@@ -74,17 +76,19 @@ export class StepWatch {
     return { steps: steps.sort((a, b) => a.atNs - b.atNs), nodes: byCount.slice(0, MAX_LOGGING_NODES).map(([name]) => name) }
   }
 
-  #linesSince(ns: number): ServerLogLine[] {
-    return this.#run.cluster.ids.flatMap((id) => progressOf(this.#run).logOf(id).since(ns))
+  get #usualLines(): ServerLogLine[] {
+    return [...this.#earlierLines, ...this.#options.usualLines()]
   }
 
   #logSteps(beganNs: number): TimedStep[] {
     const mask = (text: string): string => this.#run.credentials.mask(this.#run.driver.secrets?.mask(text) ?? text)
-    const steps = logStepsOf({ usual: this.#usualLines, during: this.#linesSince(beganNs), mask }).flatMap(({ node: id, atNs, phrase }) => {
-      const node = this.#options.names.get(id)
-      const label = `${node} ${quote(phrase)}`
-      return node === undefined ? [] : { command: `await log ${label}`, label, afterMs: (atNs - beganNs) / 1e6, atNs, node }
-    })
+    const steps = logStepsOf({ usual: this.#usualLines, during: linesSince(this.#run, beganNs), mask }).flatMap(
+      ({ node: id, atNs, phrase }) => {
+        const node = this.#options.names.get(id)
+        const label = `${node} ${quote(phrase)}`
+        return node === undefined ? [] : { command: `await log ${label}`, label, afterMs: (atNs - beganNs) / 1e6, atNs, node }
+      },
+    )
     return evenSample(steps, MAX_LOG_STEPS)
   }
 
@@ -111,6 +115,10 @@ export class StepWatch {
     })
     return evenSample(steps, MAX_TURN_STEPS)
   }
+}
+
+export function linesSince(run: Run, ns: number): ServerLogLine[] {
+  return run.cluster.ids.flatMap((id) => progressOf(run).logOf(id).since(ns))
 }
 
 /** Returns at most `count` items, with the last one among them. */

@@ -3,9 +3,11 @@ import { HELD_KINDS } from '../../../protocol/mode-chaos.ts'
 import { finalChecksOf } from '../../../protocol/mode-checks.ts'
 import { type RoundSpec, roundAsGiven } from '../../chaos-rounds/round.ts'
 import { optionsFromSettings } from '../../run/options-from-settings.ts'
+import type { ActionSteps } from '../../short-labs/action-steps.ts'
+import type { Played } from '../../short-labs/repeating-lab.ts'
 import { outcomeOf } from '../../short-labs/short-lab-outcome.ts'
 import { ShortLabPlan } from '../../short-labs/short-lab-plan.ts'
-import { shortLabText } from '../../short-labs/short-lab-text.ts'
+import { type ShortLab, shortLabText } from '../../short-labs/short-lab-text.ts'
 import { discoverSteps } from '../../short-labs/step-discovery.ts'
 import { changedSettings, isCheckOf } from '../printing/lab-text.ts'
 import { type Recording, readRecording } from '../recording/recording.ts'
@@ -26,24 +28,23 @@ export async function repeatInShortLab(search: Search): Promise<Failing | null> 
   if (names.length === 0) return null
   const spec = specOf(recording, names)
   const round = roundAsGiven(spec)
-  const options = { ...optionsFromSettings(spec.mode, spec.settings), baseDir: search.baseDir, attach: false }
-  const discovered = []
-  for (const name of names) discovered.push(await discoverSteps(name, { round, options, signal }))
-  const actions = discovered.flatMap((found) => (found === null || 'answer' in found ? [] : found))
+  const options = { ...optionsFromSettings(spec.mode, spec.settings), baseDir: search.baseDir, patience: 1, attach: false }
+  const actions: ActionSteps[] = []
+  await discoverSteps({ round, options, signal }, (found) => void actions.push(...('answer' in found ? [] : found)))
   const plan = new ShortLabPlan(round, actions, String(recording.seed), 0)
-  const playNext = async (): Promise<string[] | null> => {
-    const lab = plan.next()
-    const result = lab && (await search.replayer.play(shortLabText(spec, round, lab), signal))
-    if (lab === null || result === null) return null
-    plan.record(lab, outcomeOf(result))
-    return result.folder !== null && violationsOf(result).some((found) => isSought(recording, found)) ? [result.folder] : []
+  const play = async (lab: ShortLab | null): Promise<Played | null> => {
+    const suite = lab && (await search.replayer.play(shortLabText(spec, round, lab), signal))
+    return lab && suite && { lab, suite }
   }
   while (!signal.aborted && performance.now() < endMs) {
-    const played = await Promise.all(Array.from({ length: jobs }, playNext))
-    if (played.every((folders) => folders === null)) return null
-    for (const folder of played.flatMap((folders) => folders ?? [])) {
-      const failing = await repeatRecorded(search, folder)
-      if (failing !== null) return failing
+    const played = (await Promise.all(Array.from({ length: jobs }, () => play(plan.next())))).filter((one) => one !== null)
+    if (played.length === 0) return null
+    for (const { lab, suite } of played) plan.record(lab, outcomeOf(suite))
+    for (const { suite } of played) {
+      const isFound = violationsOf(suite).some((found) => isSought(recording, found))
+      const failing = isFound && suite.folder !== null ? await repeatRecorded(search, suite.folder) : null
+      // A lab that has met the failure by luck does not end the search.
+      if (failing !== null && failing.replays.length > 1) return failing
     }
   }
   return null

@@ -24,7 +24,7 @@ const ATTEMPTS: readonly Attempt[] = [
   {
     label: 'trying short labs of the last actions',
     start: repeatInShortLab,
-    passes: [pass.requireSecondFailure, pass.removeSteps, pass.harden],
+    passes: [pass.harden, pass.removeSteps, pass.harden],
     isFinal: true,
   },
   {
