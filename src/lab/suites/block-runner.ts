@@ -64,6 +64,9 @@ export class BlockRunner {
     if (unpreparedStep === null || !lab.run.load.running || signal.aborted) return
     const next = block.block.steps.find(({ line, command }) => line > unpreparedStep.line && demandsRecovery(command))
     if (next === undefined || next.expected.length > 0) return
+    // A load that the lab has slowed down, and would have sped up again, sends too few requests to show a recovery.
+    const skipped = block.block.steps.filter(({ line }) => line > unpreparedStep.line && line < next.line)
+    if (skipped.some(({ command }) => command.name === 'load' && command.change.kind === 'set')) return
     const { status } = await lab.execute(lab.parse('recover'), { author: 'lab', signal })
     if (status === 'ok') await this.#runStep(block, next)
   }

@@ -22,6 +22,17 @@ describe.runIf(process.platform === 'linux')('the steps of an action', () => {
     expect(code, err).toBe(0)
   })
 
+  test('give no verdict if one does not come while the load is paused', async () => {
+    const { code, err } = await handover().run([
+      'load start rate=0.001/s',
+      '# no verdict if this fails: no step',
+      'await traffic n2 | n3 turns=1 within=10ms',
+      'load set rate=60/s',
+      'expect recovered within 1s',
+    ])
+    expect(code, err).toBe(4)
+  })
+
   test('get a short lab each, of which one finds a bug at the last step', { timeout: 300_000 }, async () => {
     const { code, err, result, suite } = await handover().splitbrain('chaos --mode ./service.yaml --set flaw=late --seed 1 --rounds 1')
     expect([code, result.suites.length, suite.incidents[0]?.signature], err).toEqual([1, 1, expect.stringContaining('has no owner')])
