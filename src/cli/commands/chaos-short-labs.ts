@@ -96,7 +96,8 @@ export class ShortLabs {
   async #makePlan(): Promise<ShortLabPlan> {
     const { player } = this.#budget
     const round = this.#round
-    const discovery = { round, options: ownClusterOptions(this.#spec, this.#flags), signal: player.signal }
+    const overlaps = this.#maxLabs > SHORT_LABS_PER_ROUND
+    const discovery = { round, options: ownClusterOptions(this.#spec, this.#flags), overlaps, signal: player.signal }
     const actions: ActionSteps[] = []
     player.print(['', 'Running each action without faults, over slow links, to find its steps.'])
     player.showProgress('finding the steps of the actions')
@@ -109,7 +110,8 @@ export class ShortLabs {
     if (!isComplete && !player.signal.aborted)
       this.#warn('undecided-short-labs', 'the service did not start or serve on a new cluster, so not every action got short labs')
     // Each machine of a split run takes the faults in another order.
-    return new ShortLabPlan(round, actions, `${this.#spec.seed}/${this.#flags.shard?.part ?? 0}`, SHORT_LABS_PER_ROUND)
+    const seed = `${this.#spec.seed}/${this.#flags.shard?.part ?? 0}`
+    return new ShortLabPlan(round, actions, seed, overlaps ? SHORT_LABS_PER_ROUND : null)
   }
 
   #stepLines({ call, steps }: ActionSteps): string[] {

@@ -30,6 +30,8 @@ export interface ActionSteps {
   readonly bindings: readonly string[]
   /** The delay of the links between the nodes. */
   readonly delayMs: number
+  /** For an action with a second node: the steps that it has while these other calls of it run, which may block it halfway. */
+  readonly transfers?: readonly { readonly beside: readonly ActionCall[]; readonly steps: ActionSteps['steps'] }[]
 }
 
 export interface FailedAction {

@@ -21,10 +21,11 @@ export function overlapScenarios({ mode }: Round, actions: readonly ActionSteps[
   const traitsOf = ({ call }: ActionSteps) => mode.faults?.actionTraits?.[call.name]
   const free = actions.filter((action) => traitsOf(action)?.overlaps !== false)
   return free.flatMap((action) => {
-    const ofOwnKind = traitsOf(action)?.takesOther === true ? transfersBeside(action) : atOtherNodes(action)
+    const transfers = (action.transfers ?? []).map(({ beside, steps }) => scenarioOf({ ...action, steps }, beside))
+    const ofOwnKind = traitsOf(action)?.takesOther === true ? transfers : [scenarioOf(action, atOtherNodes(action))]
     // The variables of one action have no value in the lab of another that names its nodes by id.
     const others = free.filter(({ call, bindings }) => call.name !== action.call.name && bindings.length <= action.bindings.length)
-    return [...ofOwnKind, ...others.map(({ call }) => [call])].map((beside) => scenarioOf(action, beside))
+    return [...ofOwnKind, ...others.map(({ call }) => scenarioOf(action, [call]))]
   })
 }
 
@@ -32,7 +33,7 @@ export function overlapScenarios({ mode }: Round, actions: readonly ActionSteps[
  * For a call from A to B, returns a ring through a third node C, and a swap of A and B while C calls A. Between them, these have a node
  * that is source and target at once, two calls in opposite directions, and two calls with one target.
  */
-function transfersBeside({ call, peers: [third] }: ActionSteps): ActionCall[][] {
+export function transfersBeside({ call, peers: [third] }: ActionSteps): ActionCall[][] {
   const between = (node: string, other: string): ActionCall => ({ ...call, node, other })
   const back = between(call.other, call.node)
   if (third === undefined) return [[back]]
@@ -43,8 +44,8 @@ function transfersBeside({ call, peers: [third] }: ActionSteps): ActionCall[][] 
 }
 
 /** Returns the same action at up to two further nodes, or else once more at its own. */
-function atOtherNodes({ call, peers }: ActionSteps): ActionCall[][] {
-  return [peers.length === 0 ? [call] : peers.slice(0, 2).map((node) => ({ ...call, node, other: call.node }))]
+function atOtherNodes({ call, peers }: ActionSteps): ActionCall[] {
+  return peers.length === 0 ? [call] : peers.slice(0, 2).map((node) => ({ ...call, node, other: call.node }))
 }
 
 function scenarioOf(action: ActionSteps, beside: readonly ActionCall[]): Scenario {

@@ -17,13 +17,13 @@ export class ShortLabPlan {
   readonly #singlesFirst: number
   #begun = 0
 
-  /** After `singlesFirst` labs with one action, every second lab overlaps actions. `seed` chooses the order of the faults. */
-  constructor(round: Round, actions: readonly ActionSteps[], seed: string, singlesFirst: number) {
+  /** After `singlesFirst` labs with one action, every second lab overlaps actions; with null, none does. `seed` chooses the order of the faults. */
+  constructor(round: Round, actions: readonly ActionSteps[], seed: string, singlesFirst: number | null) {
     const random = seededRandom(`${seed}/short-labs`)
     const queueOf = (scenario: Scenario): ScenarioQueue => new ScenarioQueue(round, scenario, random)
     this.#singles = singleScenarios(actions).map(queueOf)
-    this.#overlaps = overlapScenarios(round, actions).map(queueOf)
-    this.#singlesFirst = singlesFirst
+    this.#overlaps = singlesFirst === null ? [] : overlapScenarios(round, actions).map(queueOf)
+    this.#singlesFirst = singlesFirst ?? 0
   }
 
   get coverage(): ShortLabCoverage[] {

@@ -28,7 +28,9 @@ export function shortLabTitle({ scenario, step, fault }: ShortLab): string {
 }
 
 export function scenarioName({ action, beside }: Scenario): string {
-  return [action.call, ...beside].map(({ name, node }) => `${name} ${node}`).join(' + ')
+  // Two overlaps of transfers differ only in their second nodes.
+  const namesOther = action.transfers !== undefined && beside.length > 0
+  return [action.call, ...beside].map(({ name, node, other }) => `${name} ${node}${namesOther ? `/${other}` : ''}`).join(' + ')
 }
 
 export function shortLabText(spec: RoundSpec, round: Round, lab: ShortLab): string {

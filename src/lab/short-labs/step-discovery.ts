@@ -13,6 +13,7 @@ import { leadersOf, waitUntil } from '../commands/chaos/auto/cluster-roles.ts'
 import { Lab } from '../lab.ts'
 import type { RunOptions } from '../run/run-options.ts'
 import type { ActionCall, ActionSteps, FailedAction } from './action-steps.ts'
+import { transfersBeside } from './scenarios.ts'
 import { loadIsServed, PAUSE_LOAD, slowLinks } from './short-lab-text.ts'
 import { linesSince, type StepSource, StepWatch } from './step-watch.ts'
 
@@ -40,11 +41,15 @@ interface Attempt {
   readonly place: Place
   readonly delayMs: number
   readonly source: StepSource
+  /** The only arguments to try, and the calls that begin with them. */
+  readonly given?: { readonly call: ActionCall; readonly beside: readonly ActionCall[] }
 }
 
 export interface DiscoveryOptions {
   readonly round: Round
   readonly options: RunOptions
+  /** Whether short labs will overlap the actions. */
+  readonly overlaps: boolean
   readonly signal: AbortSignal
 }
 
@@ -66,8 +71,9 @@ export async function discoverSteps(given: DiscoveryOptions, onAction: (found: D
       const discovery = { ...given, usualLines: () => linesSince(control.run, fromNs) }
       for (const name of round.actions) {
         const found = await discoverAtAllPlaces(name, discovery)
+        const whole = 'answer' in found ? found : await withTransfers(found, discovery)
         signal.throwIfAborted()
-        onAction(found)
+        onAction(whole)
       }
     })
     return true
@@ -118,6 +124,29 @@ async function discoverAtAllPlaces(name: string, discovery: Discovery): Promise<
   return 'steps' in found ? [found] : found
 }
 
+/** Adds the steps of each overlap of an action that has a second node. If the action fails in an overlap, that has no steps of its own. */
+async function withTransfers(actions: readonly ActionSteps[], discovery: Discovery): Promise<ActionSteps[]> {
+  const all: ActionSteps[] = []
+  for (const action of actions) {
+    const { call, steps, bindings, delayMs } = action
+    const traits = discovery.round.mode.faults?.actionTraits?.[call.name]
+    const attempt: Attempt = {
+      name: call.name,
+      place: bindings.length === 0 ? 'anywhere' : LEAD,
+      delayMs,
+      source: steps.some(({ needsSilence }) => needsSilence) ? 'log and traffic' : 'log',
+    }
+    const groups = discovery.overlaps && traits?.takesOther === true && traits.overlaps ? transfersBeside(action) : []
+    const transfers = []
+    for (const beside of groups) {
+      const found = await onNewCluster({ ...attempt, given: { call, beside } }, discovery)
+      transfers.push({ beside, steps: 'steps' in found ? found.steps : steps })
+    }
+    all.push(groups.length === 0 ? action : { ...action, transfers })
+  }
+  return all
+}
+
 /** The traffic of the load hides that of the action, so a quiet server gets a second cluster, on which the load pauses. */
 async function discoverAt(attempt: Omit<Attempt, 'source'>, discovery: Discovery): Promise<ActionSteps | FailedAction> {
   const logged = await onNewCluster({ ...attempt, source: 'log' }, discovery)
@@ -128,23 +157,24 @@ async function discoverAt(attempt: Omit<Attempt, 'source'>, discovery: Discovery
 }
 
 function onNewCluster(attempt: Attempt, discovery: Discovery): Promise<ActionSteps | FailedAction> {
-  const { name, place, delayMs, source } = attempt
+  const { name, place, delayMs, source, given } = attempt
   const { round, usualLines, signal } = discovery
   return underLoad(discovery, async (lab, execute) => {
     const { run } = lab
     for (const line of source === 'log' ? [] : PAUSE_LOAD) await execute(line)
     const names = place === 'anywhere' ? new Map(run.cluster.ids.map((id) => [id, id])) : await bindRoles(lab, signal)
     const able = operatorOf(run).nodesWith(name)
-    const calls = callsOf(lab, attempt, names, round)
+    const calls = given === undefined ? callsOf(lab, attempt, names, round) : [given.call]
     let failure: FailedAction = { name, tries: 0, command: `act ${name}`, answer: 'no such node has the action' }
-    if (calls.length === 0) return failure
+    if (calls.length === 0 || names.size === 0) return failure
     await execute(slowLinks(delayMs))
     const watch = await StepWatch.begin(run, { delayMs, source, names, usualLines, signal })
     const endMs = run.clock.nowMs() + TRIES_MS
     for (const call of calls) {
       const command = actLine(call, call.key)
       const beganNs = run.clock.nowNs()
-      const { status, text = status } = await lab.do(command, { signal })
+      const others = (given?.beside ?? []).map((other) => lab.do(actLine(other, other.key), { signal }))
+      const [{ status, text = status }] = await Promise.all([lab.do(command, { signal }), ...others])
       if (status === 'ok') {
         const { steps, nodes } = await watch.stepsSince(beganNs, call.node)
         const named = round.mode.faults?.actionTraits?.[name]?.takesOther === true ? [call.node, call.other] : [call.node]

@@ -2,6 +2,7 @@ import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { roundAsGiven } from '../../../src/lab/chaos-rounds/round.ts'
 import { parseLab } from '../../../src/lab/language/lab-file/lab-file-parser.ts'
+import { transfersBeside } from '../../../src/lab/short-labs/scenarios.ts'
 import { ShortLabPlan } from '../../../src/lab/short-labs/short-lab-plan.ts'
 import { shortLabText, shortLabTitle } from '../../../src/lab/short-labs/short-lab-text.ts'
 import { labContext } from '../../../src/lab/suites/lab-loader.ts'
@@ -10,7 +11,7 @@ import { loadMode } from '../../../src/modes/load-mode.ts'
 const mode = await loadMode(join(import.meta.dirname, '../../fixtures/handover/service.yaml'))
 const ALL_KINDS = ['kill', 'partition', 'sleep', 'disconnect', 'powercut']
 const logged = (text) => ({ command: `await log n1 "${text}"`, label: text, afterMs: 400 })
-const ACTION = {
+const SINGLE = {
   call: { name: 'hand-over', node: 'n1', other: 'n2', number: 7, key: null },
   steps: [
     { command: null, label: 'end', afterMs: 50 },
@@ -22,6 +23,7 @@ const ACTION = {
   bindings: [],
   delayMs: 200,
 }
+const ACTION = { ...SINGLE, transfers: transfersBeside(SINGLE).map((beside) => ({ beside, steps: SINGLE.steps })) }
 
 function planned({ faults = ALL_KINDS, ofMode = mode, singlesFirst = 4, outcomeOf = () => 'judged' } = {}) {
   const spec = { mode: ofMode, settings: [], checks: [], seed: 1, choices: { faults, failoverMs: 15_000 } }
@@ -49,7 +51,7 @@ describe('the plan of the short labs', () => {
 
   test('begins with single actions at the last step, and then overlaps in every second lab', () => {
     const { labs } = planned()
-    expect(labs.slice(0, 3).map(({ step }) => step.label)).toEqual(['turn', 'turn', 'turn'])
+    expect(labs.slice(0, 3).map(({ step }) => step.label)).toEqual(['turn', 'copy', 'turn'])
     expect(labs.slice(0, 8).map(({ scenario }) => scenario.beside.length)).toEqual([0, 0, 0, 0, 2, 0, 2, 0])
   })
 

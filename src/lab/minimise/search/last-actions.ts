@@ -30,7 +30,7 @@ export async function repeatInShortLab(search: Search): Promise<Failing | null> 
   const round = roundAsGiven(spec)
   const options = { ...optionsFromSettings(spec.mode, spec.settings), baseDir: search.baseDir, patience: 1, attach: false }
   const actions: ActionSteps[] = []
-  await discoverSteps({ round, options, signal }, (found) => void actions.push(...('answer' in found ? [] : found)))
+  await discoverSteps({ round, options, overlaps: true, signal }, (found) => void actions.push(...('answer' in found ? [] : found)))
   const plan = new ShortLabPlan(round, actions, String(recording.seed), 0)
   const play = async (lab: ShortLab | null): Promise<Played | null> => {
     const suite = lab && (await search.replayer.play(shortLabText(spec, round, lab), signal))
