@@ -274,7 +274,6 @@ export class Lab implements LabPort {
     const takeUseBack = author === 'person' ? this.session.noteUsed(typedNameOf(command), staysIdle) : null
     const faults = run.history.recorder.faults().length
     const beganNs = run.clock.nowNs()
-    if (author === 'person') run.stepOrigin.noteCommand(command, beganNs)
     const live = command.name === 'restart' ? run.processViews().flatMap(({ id, state }) => (state === 'live' ? [id] : [])) : []
     const earlierFault = run.lastFault
     // Both end connections, as a fault does.
@@ -284,6 +283,7 @@ export class Lab implements LabPort {
     const endChange = kind === null ? null : beginChange(this, kind, command.text, (author === 'chaos' && run.chaos) || command)
     const work = dispatchCommand(this, { ...this.#scope(signal, author), commandId, line }, command).catch(outcomeOfError)
     if (author === 'person') run.faultWatch.onCommand(command, work)
+    if (author === 'person') run.stepOrigin.noteCommand(command, beganNs, work)
     const done = await (isFaultOrRepair(command) ? this.always.duringFault(work) : work).catch((error: unknown) => {
       endChange?.(null)
       throw error

@@ -19,7 +19,8 @@ type Named<Name> = Extract<AwaitStepCommand, { name: Name }>
 
 export async function executeAwaitLog(scope: CommandScope, { servers, pattern, withinMs }: Named<'await-log'>): Promise<CommandOutcome> {
   const { run } = scope
-  const { atNs, description } = run.stepOrigin.current
+  const origin = run.stepOrigin.current
+  const { atNs, description } = origin
   const { ids } = await resolveNodes(scope, servers)
   const logs = ids.map((id) => progressOf(run).logOf(id))
   const found = await firstEntry(scope, logs, atNs, withinMs, ({ text }) => hasPattern(text, pattern))
@@ -28,18 +29,23 @@ export async function executeAwaitLog(scope: CommandScope, { servers, pattern, w
   const last = lines.at(-1)
   const instead = last === undefined ? 'nothing was logged' : `${plural(lines.length, 'line')} came, the last being: ${shown(run, last)}`
   const missed = `${ids.join(' ')} logged no line with ${quote(pattern)} within ${formatDuration(withinMs)}`
-  return fail('timeout', `${missed}. Since ${description}, ${instead}`)
+  const stopped = run.processViews().flatMap(({ id, state }) => (ids.includes(id) && state !== 'live' ? `${id} is ${state}` : []))
+  const failed = origin.failure === undefined ? [] : [`The action failed: ${origin.failure}`]
+  return fail('timeout', [missed, ...stopped, `Since ${description}, ${instead}`, ...failed].join('. '))
 }
 
 export async function executeAwaitTraffic(scope: CommandScope, command: Named<'await-traffic'>): Promise<CommandOutcome> {
   const { run } = scope
   const { between, turns, withinMs } = command
-  const { atNs, description } = run.stepOrigin.current
+  const origin = run.stepOrigin.current
+  const { atNs, description } = origin
   const first = await resolveOneNode(scope, between[0], 'each side of await traffic')
   const second = await resolveOneNode(scope, between[1], 'each side of await traffic')
   if (first === second) throw new Refusal(`await traffic takes two different servers, but both sides are ${first}`)
   let seen = 0
   const found = await firstEntry(scope, [progressOf(run).turnsBetween(first, second)], atNs, withinMs, () => ++seen === turns)
+  // Heartbeats have turns too, so only the action's own answer shows that it has done nothing.
+  if (origin.failure !== undefined) return fail('exit', `${description} has failed, so the turns are not its own: ${origin.failure}`)
   const traffic = `the traffic between ${first} and ${second}`
   if (found !== null) return ok(`${traffic} has had ${plural(turns, 'turn')}`)
   return fail('timeout', `${traffic} had only ${seen} of ${turns} turns within ${formatDuration(withinMs)}, counted since ${description}`)

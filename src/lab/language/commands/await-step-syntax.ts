@@ -43,6 +43,8 @@ export function withStepAwaits(command: CommandDefinition, { faults }: Mode): Co
 }
 
 function parseLog(cursor: ArgumentCursor): AwaitStepCommand {
+  if (cursor.line.tokens.find(({ start }) => start + 1 === cursor.column)?.kind === 'quoted')
+    reject('the node is missing before the text, as in: await log n2 "give up ownership"', cursor.column)
   const servers = cursor.nodesWord()
   const { column } = cursor
   const pattern = cursor.word('the text of the line')

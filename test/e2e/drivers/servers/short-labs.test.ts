@@ -7,7 +7,7 @@ const handover = (keys) => operatedService(keys, 'handover')
 
 describe.runIf(process.platform === 'linux')('the steps of an action', () => {
   test('can be awaited in the log and in the traffic, from the start of the last action on', async () => {
-    const { code, err } = await handover({ actions: { 'hand-over': HAND_OVER, idle: ['true'] } }).run([
+    const { code, err } = await handover({ actions: { 'hand-over': HAND_OVER, idle: ['true'], broken: ['false'] } }).run([
       'act n2 hand-over other=n3',
       'await log n2 "give up ownership"',
       'await log all "hand-over*connect"',
@@ -18,6 +18,9 @@ describe.runIf(process.platform === 'linux')('the steps of an action', () => {
       'act n1 idle',
       'await log n2 "give up ownership" within=10ms\nfail timeout',
       'await traffic n2 | n3 turns=1 within=10ms\nfail timeout',
+      'load start',
+      'act n2 broken\nfail exit',
+      'await traffic n1 | n2 turns=2\nfail exit',
     ])
     expect(code, err).toBe(0)
   })
