@@ -423,7 +423,7 @@ export class Run implements RunPort {
     const components = await openRunComponents(this.#context(), this.#closers, signal)
     this.#components = components
     this.dilation?.startReporting()
-    if (this.mode.driver !== undefined) this.#closers.push(recordLogSizes(this.folder, () => this.clock.nowNs()))
+    if (this.mode.driver !== undefined) this.#closers.push(recordLogSizes(this.folder, this.events, () => this.clock.nowNs()))
     const masked = this.credentials.maskedAmong(this.options.settings)
     if (this.mode.driver !== undefined) this.events.listen((event) => showsViolation(event) && this.keepSettingsForShrinking())
     this.events.emit('started', undefined, startedFields(this.options, components, Object.keys(masked)))

@@ -9,6 +9,7 @@ import { APP_SETTINGS } from '../../../protocol/application/app-spec.ts'
 import type { RuleStateRow } from '../../../protocol/display-types.ts'
 import { type FatalLine, fatalLineOf } from '../../../protocol/fatal-line.ts'
 import { plural } from '../../../util/plural.ts'
+import { printCommand, withOptions } from '../../language/command-parts.ts'
 import { readLines } from '../recording/recording.ts'
 import { type FailureSite, fatalLineIn, formatSeconds } from './failure-site.ts'
 import type { Finding } from './finding.ts'
@@ -44,6 +45,7 @@ export function systemSection({ recording, lab }: BugReportInput, site: FailureS
     ['tested by', [`splitbrain ${packageVersion()}, Node ${process.version}, ${process.platform} ${process.arch}`]],
     ['evidence', [lab.isShrunk ? `from one ${run} of the shrunk lab` : 'from the original run']],
     ...lab.trials.map(([name, text]) => [name, [text]] as const),
+    ['trigger', triggersOf(lab)],
     ['faults', faultsInForce(events, site.momentsNs[0])],
     ['settings', Object.entries(stated).map(([name, value]) => `${name}=${value}`)],
     ['addresses', Object.entries(hosts).map(([id, { real, front }]) => `${id} ${real} (proxy ${front})`)],
@@ -54,8 +56,23 @@ export function systemSection({ recording, lab }: BugReportInput, site: FailureS
   return { heading: 'System', lines }
 }
 
+/** Returns each wait for a step of the servers, with the faults that follow it at once. */
+function triggersOf({ script: { steps } }: ReportedLab): string[] {
+  return steps.flatMap((step, at) => {
+    const later = steps.slice(at + 1)
+    const end = later.findIndex(({ role }) => role !== 'fault')
+    const faults = (end === -1 ? later : later.slice(0, end)).map(({ command }) => printCommand(command))
+    return step.role === 'wait' && faults.length > 0
+      ? `${faults.join(', ')} after ${printCommand(withOptions(step.command, { within: undefined }))}`
+      : []
+  })
+}
+
 function faultsInForce(events: readonly LabEvent[], atNs: number): string[] {
-  const sample = events.findLast(({ type, time }) => type === 'cluster' && time <= atNs) as EventOf<'cluster'> | undefined
+  // The last sample before the failure may precede the last fault.
+  const changedNs = events.findLast(({ type, time }) => (type === 'fault' || type === 'undone') && time <= atNs)?.time ?? 0
+  const samples = events.filter(({ type, time }) => type === 'cluster' && time >= changedNs) as EventOf<'cluster'>[]
+  const sample = samples.findLast(({ time }) => time <= atNs) ?? samples[0]
   const [first = 'none', ...rest] = sample?.faults ?? []
   return sample === undefined ? [] : [`in force at ${formatSeconds(atNs)}: ${first}`, ...rest]
 }

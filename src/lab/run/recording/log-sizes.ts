@@ -3,6 +3,7 @@ import { appendFileSync, readdirSync, statSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { attempt } from '../../../util/attempt.ts'
 import { maskedLogName } from '../../../util/io/program-output.ts'
+import type { EventStream } from './event-stream.ts'
 import type { RunFolder } from './run-folder.ts'
 
 export const LOG_SIZES_FILE = 'log-sizes.jsonl'
@@ -18,7 +19,7 @@ export interface LogSizes {
 }
 
 /** Returns the function that ends the recording. */
-export function recordLogSizes({ path, nodes }: RunFolder, nowNs: () => number): () => void {
+export function recordLogSizes({ path, nodes }: RunFolder, events: Pick<EventStream, 'listen'>, nowNs: () => number): () => void {
   let written = ''
   let lines = 0
   const sample = (): void => {
@@ -36,7 +37,10 @@ export function recordLogSizes({ path, nodes }: RunFolder, nowNs: () => number):
     timer = setTimeout(repeat, Math.min(intervalMs, LONGEST_SAMPLE_MS)).unref()
   }
   repeat()
+  // A line that a lab has waited for must stand before the fault that follows it.
+  const unlisten = events.listen(({ type, author }) => type === 'command' && author === 'person' && attempt(sample))
   return () => {
+    unlisten()
     clearTimeout(timer)
     attempt(sample)
   }
