@@ -41,7 +41,10 @@ export function shortLabWarnings(all: readonly ShortLabCoverage[]): LabWarning[]
   const unreached = all.filter(({ actions, covered, missed }) => actions.length === 1 && covered === 0 && missed > 0)
   const messages = [
     ...(undecided === 0 ? [] : [`${plural(undecided, 'short lab')} had no verdict. The lines with "?" above name each, with its reason`]),
-    ...unreached.map(({ name }) => `no short lab of "${name}" reached its step. The action may do other work on each new cluster`),
+    ...unreached.map(
+      ({ name }) =>
+        `no short lab of "${name}" reached its step. The action may do other work on each new cluster, or its steps were lines of something else`,
+    ),
   ]
   return messages.map((message) => ({ code: 'undecided-short-labs', message }))
 }

@@ -14,6 +14,7 @@ import { findingOf } from '../../lab/minimise/report/finding.ts'
 import { REPORT_FOLDER } from '../../lab/minimise/report/report-folder.ts'
 import { originalLab, shrunkLab } from '../../lab/minimise/report/reported-lab.ts'
 import { type WrittenReport, writeReport } from '../../lab/minimise/report/write-report.ts'
+import { isActionOfChaos } from '../../lab/minimise/script.ts'
 import type { TriedLab } from '../../lab/minimise/trials.ts'
 import { isLogged, type Violation } from '../../lab/minimise/violation.ts'
 import { baseOfRun, isFindingFolder, makeReplayBase } from '../../lab/run/recording/run-folder.ts'
@@ -35,7 +36,7 @@ import type { RunFlags } from '../flags/run-flags.ts'
 import { checkWritable, writeOutput } from '../output/output-files.ts'
 import { ProgressLine } from '../output/progress-line.ts'
 
-const DEFAULT_LIMIT_MS = { simulated: 60_000, real: 300_000 }
+const DEFAULT_LIMIT_MS = { simulated: 60_000, real: 300_000, withActions: 600_000 }
 /** A replay waits for the servers' timeouts as the run did, so a long run gets this many times its length. */
 const RUN_LENGTHS = 3
 const MINUTE_MS = 60_000
@@ -171,7 +172,8 @@ function shrinkWithProgress(baseContext: CliContext, request: MinimiseRequest, r
 function defaultLimitMs({ mode, steps }: Recording): number {
   if (isMachineMode(mode)) return DEFAULT_LIMIT_MS.simulated
   const runMs = steps.at(-1)?.endMs ?? 0
-  return Math.max(DEFAULT_LIMIT_MS.real, Math.ceil((RUN_LENGTHS * runMs) / MINUTE_MS) * MINUTE_MS)
+  const leastMs = steps.some(isActionOfChaos) ? DEFAULT_LIMIT_MS.withActions : DEFAULT_LIMIT_MS.real
+  return Math.max(leastMs, Math.ceil((RUN_LENGTHS * runMs) / MINUTE_MS) * MINUTE_MS)
 }
 
 function labRunner(

@@ -9,6 +9,8 @@ export interface ActionCall extends ActionRequest {
 export interface ActionStep {
   /** The command that waits for the step, without a time limit. Null for the end of the action's program. */
   readonly command: string | null
+  /** The node that logs the step, or else that of the action. */
+  readonly node: string
   /** How the progress and the summary name the step. */
   readonly label: string
   /** How long after the action's start the step came. */

@@ -6,7 +6,7 @@ import type { ActionStep, ActionSteps } from './action-steps.ts'
 import { overlapScenarios, type Scenario, singleScenarios } from './scenarios.ts'
 import type { ShortLabOutcome } from './short-lab-outcome.ts'
 import { type ShortLab, scenarioName } from './short-lab-text.ts'
-import { NO_FAULT, type StepFault, stepFaultsOf } from './step-faults.ts'
+import { type StepFault, stepFaultsOf } from './step-faults.ts'
 
 /** A step that has not come in this many labs, and never in any, is given up. */
 const MAX_MISSES = 2
@@ -79,8 +79,8 @@ class ScenarioQueue {
   constructor(round: Round, scenario: Scenario, random: Random) {
     this.scenario = scenario
     const faults = stepFaultsOf(round, scenario.nodes)
-    this.#steps = scenario.action.steps.toReversed().map((step, fromEnd) => {
-      const ordered = [...(fromEnd === 0 ? [NO_FAULT] : []), ...inDrawnOrder(faults, random)]
+    this.#steps = scenario.action.steps.toReversed().map((step) => {
+      const ordered = inDrawnOrder(faults, step, random)
       return { step, untried: ordered.map((fault) => ({ scenario, step, fault })), taken: 0, outcomes: [] }
     })
     this.#combinations = this.#steps.flatMap(({ untried }) => untried).length
@@ -123,20 +123,21 @@ class ScenarioQueue {
   }
 
   /**
-   * Chooses as weighted fair queueing does: the n-th step from the end has the weight 1/(n+1). Ownership changes in the last steps, and
-   * the faults of a round, which are timed from the action's start, seldom reach them. The very last lines are often only those of a
-   * clean-up, so the weights fall slowly. A step that has only been missed waits for all others, since overlapping actions may block it.
+   * Gives each step one lab, and then chooses as weighted fair queueing does: the n-th step from the end has the weight 1/(n+1). Ownership
+   * changes in the last steps, and the faults of a round, which are timed from the action's start, seldom reach them. The very last lines
+   * are often only those of a clean-up, so the weights fall slowly. A step that has only been missed waits for all others.
    */
   #nextStep(): StepQueue | undefined {
     const isOnlyMissed = ({ outcomes }: StepQueue): boolean => outcomes.length > 0 && outcomes.every((outcome) => outcome === 'missed')
     const reachable = this.#steps.filter((queue) => !isOnlyMissed(queue))
-    const ranked = reachable.map((queue, fromEnd) => ({ queue, rank: (queue.taken + 1) * (fromEnd + 2) })).sort((a, b) => a.rank - b.rank)
+    const ranked = reachable.map((queue, fromEnd) => ({ queue, rank: queue.taken * (fromEnd + 2) })).sort((a, b) => a.rank - b.rank)
     const doubtful = this.#steps.filter((queue) => isOnlyMissed(queue) && queue.taken < MAX_MISSES)
     return [...ranked.map(({ queue }) => queue), ...doubtful].find(({ untried }) => untried.length > 0)
   }
 }
 
-function inDrawnOrder(faults: readonly StepFault[], random: Random): StepFault[] {
-  const drawn = faults.map((fault) => ({ fault, position: random.next() * fault.cost }))
+/** The first fault is the restart of the node that has reached the step, which tests what that node has made durable. */
+function inDrawnOrder(faults: readonly StepFault[], { node }: ActionStep, random: Random): StepFault[] {
+  const drawn = faults.map((fault) => ({ fault, position: fault.restarted === node ? -1 : random.next() * fault.cost }))
   return drawn.sort((a, b) => a.position - b.position).map(({ fault }) => fault)
 }

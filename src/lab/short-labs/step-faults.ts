@@ -15,10 +15,9 @@ export interface StepFault {
   readonly holdMs: number
   readonly label: string
   readonly cost: number
+  /** Set if the fault is only the restart of this node. */
+  readonly restarted?: string
 }
-
-/** The first lab of each action has no fault, since slow links or an overlap may be enough. */
-export const NO_FAULT: StepFault = { parts: [], holdMs: BRIEF_MS, label: 'no fault', cost: 0 }
 
 export interface FaultPart {
   readonly kind: FaultKind
@@ -41,7 +40,7 @@ export function stepFaultsOf(round: Round, nodes: readonly string[]): StepFault[
     return parts.every(({ kind }) => allows(round, kind)) ? [{ parts, holdMs, label, cost }] : []
   }
   const single = nodes.flatMap((node) => [
-    ...faultOf([restart(node)], COST.crash),
+    ...faultOf([restart(node)], COST.crash).map((fault) => ({ ...fault, restarted: node })),
     ...faultOf([powerCut(node), { ...restart(node), kind: 'powercut' }], COST.crash),
     ...[kill, cutOff, pause, disconnect].flatMap((part) => faultOf([part(node)], COST.other)),
     ...(longMs > BRIEF_MS ? [cutOff, pause].flatMap((part) => faultOf([part(node)], COST.long, longMs)) : []),

@@ -34,7 +34,8 @@ interface WatchOptions {
 
 interface TimedStep extends ActionStep {
   readonly atNs: number
-  readonly node: string
+  /** The other side of a turn. */
+  readonly peer?: string
 }
 
 export class StepWatch {
@@ -72,7 +73,7 @@ export class StepWatch {
     const ofServers = [...this.#logSteps(beganNs), ...this.#turnSteps(beganNs, endedNs, node)]
     const ofProgram: TimedStep = { command: null, label: 'the end of its program', afterMs: (endedNs - beganNs) / 1e6, atNs: endedNs, node }
     const steps: [TimedStep, ...TimedStep[]] = [ofProgram, ...ofServers]
-    const byCount = [...groupBy(ofServers, (step) => step.node)].sort(([, a], [, b]) => b.length - a.length)
+    const byCount = [...groupBy(ofServers, (step) => step.peer ?? step.node)].sort(([, a], [, b]) => b.length - a.length)
     return { steps: steps.sort((a, b) => a.atNs - b.atNs), nodes: byCount.slice(0, MAX_LOGGING_NODES).map(([name]) => name) }
   }
 
@@ -111,7 +112,7 @@ export class StepWatch {
     const steps = busiest.turns.map(({ atNs }, at): TimedStep => {
       const command = `await traffic ${node} | ${busiest.peer} turns=${at + 1}`
       const label = `turn ${at + 1} of ${node} | ${busiest.peer}`
-      return { command, label, afterMs: (atNs - beganNs) / 1e6, atNs, node: busiest.peer, needsSilence: true }
+      return { command, label, afterMs: (atNs - beganNs) / 1e6, atNs, node, peer: busiest.peer, needsSilence: true }
     })
     return evenSample(steps, MAX_TURN_STEPS)
   }

@@ -10,13 +10,13 @@ import { loadMode } from '../../../src/modes/load-mode.ts'
 
 const mode = await loadMode(join(import.meta.dirname, '../../fixtures/handover/service.yaml'))
 const ALL_KINDS = ['kill', 'partition', 'sleep', 'disconnect', 'powercut']
-const logged = (text) => ({ command: `await log n1 "${text}"`, label: text, afterMs: 400 })
+const logged = (text) => ({ command: `await log n1 "${text}"`, label: text, node: 'n2', afterMs: 400 })
 const SINGLE = {
   call: { name: 'hand-over', node: 'n1', other: 'n2', number: 7, key: null },
   steps: [
-    { command: null, label: 'end', afterMs: 50 },
+    { command: null, label: 'end', node: 'n1', afterMs: 50 },
     logged('copy'),
-    { command: 'await traffic n1 | n2 turns=4', label: 'turn', afterMs: 800, needsSilence: true },
+    { command: 'await traffic n1 | n2 turns=4', label: 'turn', node: 'n1', afterMs: 800, needsSilence: true },
   ],
   nodes: ['n1', 'n2'],
   peers: ['n3'],
@@ -49,9 +49,13 @@ describe('the plan of the short labs', () => {
     }
   })
 
-  test('begins with single actions at the last step, and then overlaps in every second lab', () => {
+  test('begins with a restart at each step, and then overlaps in every second lab', () => {
     const { labs } = planned()
-    expect(labs.slice(0, 3).map(({ step }) => step.label)).toEqual(['turn', 'copy', 'turn'])
+    expect(labs.slice(0, 3).map(({ step, fault }) => [step.label, fault.restarted])).toEqual([
+      ['turn', 'n1'],
+      ['copy', 'n2'],
+      ['end', 'n1'],
+    ])
     expect(labs.slice(0, 8).map(({ scenario }) => scenario.beside.length)).toEqual([0, 0, 0, 0, 2, 0, 2, 0])
   })
 
@@ -70,6 +74,6 @@ describe('the plan of the short labs', () => {
     const { labs, coverage } = planned({ faults: ['sleep'], outcomeOf: ({ step }) => (step.label === 'copy' ? 'missed' : 'judged') })
     const singles = labs.filter(({ scenario }) => scenario.beside.length === 0)
     expect(singles.filter(({ step }) => step.label === 'copy').map(shortLabTitle)).toHaveLength(2)
-    expect(coverage[0]).toMatchObject({ combinations: 13, covered: 9, missed: 2 })
+    expect(coverage[0]).toMatchObject({ combinations: 12, covered: 8, missed: 2 })
   })
 })

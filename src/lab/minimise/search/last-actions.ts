@@ -18,12 +18,11 @@ import { lastMomentOf, scriptsAsRecorded } from './starting-scripts.ts'
 
 /** Chaos runs about this many actions at once. */
 const LAST_ACTIONS = 4
-/** The share of the time limit that these labs get. The finding may have nothing to do with an action. */
+/** The share of the time limit that these labs get, once their steps are known. The finding may have nothing to do with an action. */
 const TIME_SHARE = 0.4
 
 export async function repeatInShortLab(search: Search): Promise<Failing | null> {
   const { recording, signal, jobs } = search
-  const endMs = performance.now() + TIME_SHARE * search.limitMs
   const names = lastActionsOf(recording)
   if (names.length === 0) return null
   const spec = specOf(recording, names)
@@ -31,6 +30,7 @@ export async function repeatInShortLab(search: Search): Promise<Failing | null> 
   const options = { ...optionsFromSettings(spec.mode, spec.settings), baseDir: search.baseDir, patience: 1, attach: false }
   const actions: ActionSteps[] = []
   await discoverSteps({ round, options, overlaps: true, signal }, (found) => void actions.push(...('answer' in found ? [] : found)))
+  const endMs = performance.now() + TIME_SHARE * search.limitMs
   const plan = new ShortLabPlan(round, actions, String(recording.seed), 0)
   const play = async (lab: ShortLab | null): Promise<Played | null> => {
     const suite = lab && (await search.replayer.play(shortLabText(spec, round, lab), signal))
