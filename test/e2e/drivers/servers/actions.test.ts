@@ -57,7 +57,7 @@ describe.runIf(process.platform === 'linux')("an operator's commands", () => {
 
   test('reach a front while the links between the nodes have a fault, unless c0 is cut off', async () => {
     const call = ['node', './admin.mjs', 'http://{front}:{port.client}/compact']
-    const { code, err } = await operatedService({ actions: { call, brief: { run: call, within: '1s' } } }).run([
+    const { code, err } = await operatedService({ actions: { call, brief: { run: [...call], within: '1s' } } }).run([
       'cut n2 | rest',
       'act n2 call',
       'cut c0 | n2',
