@@ -130,9 +130,9 @@ export function busyLateLoad(round: Round, turn: number): string {
   return loadCommand(round, { keys: KEYS.moved, position, mix: laterMix(round, MIXES.first) })
 }
 
-/** Returns the load of a short lab: a client for each node, on a few keys. A client must give up a request while a brief fault lasts. */
+/** Returns the load of a short lab: two clients for each node, since one may wait for a paused server, on a few keys. A client must give up a request while a brief fault lasts. */
 export function shortLabLoad(round: Round): string {
-  const clients = Math.min(MAX_CLIENT_PROGRAMS, Math.max(KEYS.first, round.nodes))
+  const clients = Math.min(CLIENTS, 2 * round.nodes)
   const timeout = SHORT_LAB_TIMEOUT_MS / round.limits.failoverMs
   return loadCommand(round, { keys: KEYS.first, position: 0, mix: laterMix(round, MIXES.first), clients, timeout })
 }

@@ -10,6 +10,7 @@ import { type StepFault, stepFaultsOf } from './step-faults.ts'
 
 /** A step that has not come in this many labs, and never in any, is given up. */
 const MAX_MISSES = 2
+const OVERLAP_PERIOD = 3
 
 export class ShortLabPlan {
   readonly #singles: readonly ScenarioQueue[]
@@ -17,7 +18,7 @@ export class ShortLabPlan {
   readonly #singlesFirst: number
   #begun = 0
 
-  /** After `singlesFirst` labs with one action, every second lab overlaps actions; with null, none does. `seed` chooses the order of the faults. */
+  /** After `singlesFirst` labs with one action, every third lab overlaps actions; with null, none does. `seed` chooses the order of the faults. */
   constructor(round: Round, actions: readonly ActionSteps[], seed: string, singlesFirst: number | null) {
     const random = seededRandom(`${seed}/short-labs`)
     const queueOf = (scenario: Scenario): ScenarioQueue => new ScenarioQueue(round, scenario, random)
@@ -32,7 +33,7 @@ export class ShortLabPlan {
 
   /** Returns null if no combination is left. */
   next(): ShortLab | null {
-    const prefersOverlap = this.#begun >= this.#singlesFirst && this.#begun % 2 === 0
+    const prefersOverlap = this.#begun >= this.#singlesFirst && this.#begun % OVERLAP_PERIOD === 0
     const [preferred, other] = prefersOverlap ? [this.#overlaps, this.#singles] : [this.#singles, this.#overlaps]
     this.#begun++
     return (leastPlayed(preferred) ?? leastPlayed(other))?.take() ?? null

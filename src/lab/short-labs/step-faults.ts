@@ -4,10 +4,10 @@ import { formatDuration } from '../../util/units.ts'
 import { allows, type Round } from '../chaos-rounds/round.ts'
 
 /** A restarted server may refuse requests for a while, as a primary of Redis Cluster does for 2 s. The clients must get to use it. */
-const BRIEF_MS = 4_000
+const BRIEF_MS = 5_000
 
-/** How much later than others a fault is tried, on average. Rounds cut and pause nodes far more often than they restart one. */
-const COST = { crash: 1, other: 2, long: 5 }
+/** How much later than others a fault is tried, on average. Rounds seldom have two faults at once, and a long one costs several labs' time. */
+const COST = { double: 1, single: 3, long: 6 }
 
 export interface StepFault {
   readonly parts: readonly FaultPart[]
@@ -40,17 +40,17 @@ export function stepFaultsOf(round: Round, nodes: readonly string[]): StepFault[
     return parts.every(({ kind }) => allows(round, kind)) ? [{ parts, holdMs, label, cost }] : []
   }
   const single = nodes.flatMap((node) => [
-    ...faultOf([restart(node)], COST.crash).map((fault) => ({ ...fault, restarted: node })),
-    ...faultOf([powerCut(node), { ...restart(node), kind: 'powercut' }], COST.crash),
-    ...[kill, cutOff, pause, disconnect].flatMap((part) => faultOf([part(node)], COST.other)),
+    ...faultOf([restart(node)], COST.single).map((fault) => ({ ...fault, restarted: node })),
+    ...faultOf([powerCut(node), { ...restart(node), kind: 'powercut' }], COST.single),
+    ...[kill, cutOff, pause, disconnect].flatMap((part) => faultOf([part(node)], COST.single)),
     ...(longMs > BRIEF_MS ? [cutOff, pause].flatMap((part) => faultOf([part(node)], COST.long, longMs)) : []),
   ])
   // One node restarts, and cannot learn from the other what has happened.
   const double = nodes.flatMap((silent, at) => [
     ...nodes.flatMap((node) =>
-      node === silent ? [] : [cutOff, pause].flatMap((part) => faultOf([part(silent), restart(node)], COST.crash)),
+      node === silent ? [] : [cutOff, pause].flatMap((part) => faultOf([part(silent), restart(node)], COST.double)),
     ),
-    ...nodes.slice(at + 1).flatMap((node) => faultOf([restart(`${silent} ${node}`)], COST.other)),
+    ...nodes.slice(at + 1).flatMap((node) => faultOf([restart(`${silent} ${node}`)], COST.single)),
   ])
   return [...single, ...double]
 }

@@ -25,7 +25,7 @@ const SINGLE = {
 }
 const ACTION = { ...SINGLE, transfers: transfersBeside(SINGLE).map((beside) => ({ beside, steps: SINGLE.steps })) }
 
-function planned({ faults = ALL_KINDS, ofMode = mode, singlesFirst = 4, outcomeOf = () => 'judged' } = {}) {
+function planned({ faults = ALL_KINDS, ofMode = mode, singlesFirst = 3, outcomeOf = () => 'judged' } = {}) {
   const spec = { mode: ofMode, settings: [], checks: [], seed: 1, choices: { faults, failoverMs: 15_000 } }
   const round = roundAsGiven(spec)
   const plan = new ShortLabPlan(round, [ACTION], '1', singlesFirst)
@@ -49,14 +49,14 @@ describe('the plan of the short labs', () => {
     }
   })
 
-  test('begins with a restart at each step, and then overlaps in every second lab', () => {
+  test('begins with a restart at each step, and then overlaps in every third lab', () => {
     const { labs } = planned()
     expect(labs.slice(0, 3).map(({ step, fault }) => [step.label, fault.restarted])).toEqual([
       ['turn', 'n1'],
       ['copy', 'n2'],
       ['end', 'n1'],
     ])
-    expect(labs.slice(0, 8).map(({ scenario }) => scenario.beside.length)).toEqual([0, 0, 0, 0, 2, 0, 2, 0])
+    expect(labs.slice(0, 8).map(({ scenario }) => scenario.beside.length)).toEqual([0, 0, 0, 2, 0, 0, 2, 0])
   })
 
   test('uses only the chosen kinds of fault', () => {
