@@ -70,14 +70,17 @@ export async function chaosCommand(context: CliContext, flags: ChaosFlags): Prom
   const playAll: RunCommandOptions['playAll'] = async (player) => {
     const stopsAtViolation = keepGoing !== true
     const shortLabs = await shortLabsOf({ ...spec, choices: choicesOf(roundFlags) }, flags, { player, rounds: length, endMs })
+    const playNext = async (): Promise<RunResult | null> => {
+      if (written >= length) return null
+      const ofShortLabs = (await shortLabs?.playShare()) ?? null
+      if (ofShortLabs === null) return player.play(writeBatch())
+      // The result does not list a short lab that ctrl-c has ended, so a round records the interruption.
+      return player.signal.aborted ? followedBy(ofShortLabs, await player.play(writeBatch())) : ofShortLabs
+    }
     let run = followedBy(player.empty, (await shortLabs?.playShare()) ?? player.empty)
     if (mayGoOn(run.suites, stopsAtViolation)) run = followedBy(run, await player.play(files))
-    if (flags.for !== undefined)
-      run = await hunt(run, {
-        isOver: () => player.signal.aborted || performance.now() >= endMs,
-        playNext: async () => (written < length ? ((await shortLabs?.playShare()) ?? player.play(writeBatch())) : null),
-        stopsAtViolation,
-      })
+    const isOver = (): boolean => player.signal.aborted || performance.now() >= endMs
+    if (flags.for !== undefined) run = await hunt(run, { isOver, playNext, stopsAtViolation })
     return shortLabs?.withCoverage(run) ?? run
   }
   const runSearch: RunCommandOptions['firstSuite'] = async (output, signal) => {
