@@ -15,7 +15,7 @@ import { isMachineMode, needsMachinesMessage, whyNotSimulated } from '../../prot
 import type { Mode } from '../../protocol/mode.ts'
 import { NO_ACTIONS, type RoundChoices } from '../../protocol/mode-chaos.ts'
 import { simulationFlags } from '../../report/formats/simulation-phrases.ts'
-import type { SuiteResult } from '../../report/result.ts'
+import type { RunResult, SuiteResult } from '../../report/result.ts'
 import { formatCiSlice } from '../../util/ci-slice.ts'
 import { exit } from '../../util/exit-code-table.ts'
 import { shellQuote } from '../../util/io/command-hint.ts'
