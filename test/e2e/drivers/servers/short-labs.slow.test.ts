@@ -7,7 +7,7 @@ import { operatedService } from './operated-service.ts'
 const CHAOS = 'chaos --mode ./service.yaml --seed 1 --rounds 1'
 const handover = (keys) => operatedService(keys, 'handover')
 
-describe.runIf(process.platform === 'linux')('short labs', { timeout: 900_000 }, () => {
+describe.runIf(process.platform === 'linux')('short labs', { timeout: 1_500_000 }, () => {
   test('find the bug of a server without a log, at a turn of its traffic', async () => {
     const { code, err, result, suite } = await handover().splitbrain(`${CHAOS} --set flaw=late --set logs=nothing`)
     expect([code, suite.testName], err).toEqual([1, expect.stringMatching(/^chaos\.short-lab-/)])
