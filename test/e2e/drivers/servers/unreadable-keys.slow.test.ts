@@ -41,6 +41,16 @@ describe.runIf(process.platform === 'linux').concurrent('an acknowledged key tha
     expect(readFileSync(resolve(dir, suite.folder, 'bug-report.md'), 'utf8')).toMatch(/n2 .*splitbrain-unwritten +status 500/)
   })
 
+  test('is lost in a set too', { tags: 'deep' }, async (context) => {
+    const steps = ['append old 1, timeout=30s', 'append new 2, timeout=30s', 'restart n1']
+    const { code, err, suite } = await onRefusingService('run lab.md --set flaw=gone', steps, {
+      operations: ['get', 'append'],
+      check: 'set',
+    })
+    skipIfStalled(suite, context)
+    expect([code, suite.checks.find(({ name }) => name === 'set').kind], err).toEqual([1, 'unreadable'])
+  })
+
   test.for([
     ['its shard says that it is loading', 'loading', STEPS],
     ['the nodes serve no other key', 'outage', STEPS],
