@@ -1,7 +1,7 @@
 /** What `splitbrain chaos` knows about an action after running it without faults. A node's name is its id, or a variable such as `$lead`. */
 import type { ActionRequest } from '../../drivers/operator.ts'
 
-export interface ActionCall extends ActionRequest {
+export interface ActArguments extends ActionRequest {
   /** Null if the action has no `{key}`. */
   readonly key: string | null
 }
@@ -21,7 +21,7 @@ export interface ActionStep {
 
 export interface ActionSteps {
   /** Arguments with which the action succeeds on a new cluster. */
-  readonly call: ActionCall
+  readonly call: ActArguments
   /** In the order in which they came. */
   readonly steps: readonly [ActionStep, ...ActionStep[]]
   /** The nodes that take part, with that of the call first. */
@@ -33,7 +33,7 @@ export interface ActionSteps {
   /** The delay of the links between the nodes. */
   readonly delayMs: number
   /** For an action with a second node: the steps that it has while these other calls of it run, which may block it halfway. */
-  readonly transfers?: readonly { readonly beside: readonly ActionCall[]; readonly steps: ActionSteps['steps'] }[]
+  readonly transfers?: readonly { readonly beside: readonly ActArguments[]; readonly steps: ActionSteps['steps'] }[]
 }
 
 export interface FailedAction {

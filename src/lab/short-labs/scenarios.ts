@@ -1,6 +1,6 @@
 /** Lists what short labs can run before their fault: one action, or two or three that overlap. */
 import type { Round } from '../chaos-rounds/round.ts'
-import type { ActionCall, ActionSteps } from './action-steps.ts'
+import type { ActArguments, ActionSteps } from './action-steps.ts'
 
 const MAX_FAULTY_NODES = 3
 
@@ -8,7 +8,7 @@ export interface Scenario {
   /** The action whose steps time the fault. */
   readonly action: ActionSteps
   /** The calls that begin just before it. */
-  readonly beside: readonly ActionCall[]
+  readonly beside: readonly ActArguments[]
   /** The nodes at which faults strike. */
   readonly nodes: readonly string[]
 }
@@ -33,8 +33,8 @@ export function overlapScenarios({ mode }: Round, actions: readonly ActionSteps[
  * For a call from A to B, returns a ring through a third node C, and a swap of A and B while C calls A. Between them, these have a node
  * that is source and target at once, two calls in opposite directions, and two calls with one target.
  */
-export function transfersBeside({ call, peers: [third] }: ActionSteps): ActionCall[][] {
-  const between = (node: string, other: string): ActionCall => ({ ...call, node, other })
+export function transfersBeside({ call, peers: [third] }: ActionSteps): ActArguments[][] {
+  const between = (node: string, other: string): ActArguments => ({ ...call, node, other })
   const back = between(call.other, call.node)
   if (third === undefined) return [[back]]
   return [
@@ -44,11 +44,11 @@ export function transfersBeside({ call, peers: [third] }: ActionSteps): ActionCa
 }
 
 /** Returns the same action at up to two further nodes, or else once more at its own. */
-function atOtherNodes({ call, peers }: ActionSteps): ActionCall[] {
+function atOtherNodes({ call, peers }: ActionSteps): ActArguments[] {
   return peers.length === 0 ? [call] : peers.slice(0, 2).map((node) => ({ ...call, node, other: call.node }))
 }
 
-function scenarioOf(action: ActionSteps, beside: readonly ActionCall[]): Scenario {
+function scenarioOf(action: ActionSteps, beside: readonly ActArguments[]): Scenario {
   const nodes = new Set([...action.nodes.slice(0, 2), ...beside.map(({ node }) => node), ...action.nodes])
   return { action, beside, nodes: [...nodes].slice(0, MAX_FAULTY_NODES) }
 }

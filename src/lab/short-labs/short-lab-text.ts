@@ -6,7 +6,7 @@ import { shortLabLoad, USUAL_RATE } from '../chaos-rounds/round-load.ts'
 import { servedWithin } from '../chaos-rounds/round-parts.ts'
 import { actionRecoveryCommands, labSubject, RECOVERY_SECONDS, recoveryCommands } from '../chaos-rounds/round-recovery.ts'
 import { actLine } from '../commands/action-command.ts'
-import type { ActionCall, ActionStep } from './action-steps.ts'
+import type { ActArguments, ActionStep } from './action-steps.ts'
 import type { Scenario } from './scenarios.ts'
 import type { StepFault } from './step-faults.ts'
 
@@ -67,14 +67,14 @@ export function slowLinks(delayMs: number): string {
   return `link all | all delay=${formatDuration(delayMs)}`
 }
 
-function upToStep(call: ActionCall, { command, afterMs }: ActionStep): string[] {
+function upToStep(call: ActArguments, { command, afterMs }: ActionStep): string[] {
   if (command === null) return preparing(STEP_MISSED, actLine(call, call.key))
   const seconds = Math.ceil((STEP_PATIENCE.factor * afterMs + STEP_PATIENCE.extraMs) / 1000)
   return [inBackground(call), ...preparing(STEP_MISSED, `${command} within=${seconds}s`)]
 }
 
 /** An action that meets a fault may fail. */
-function inBackground(call: ActionCall): string {
+function inBackground(call: ActArguments): string {
   return withAnyAnswer(`${actLine(call, call.key)} &`)
 }
 

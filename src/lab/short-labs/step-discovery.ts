@@ -12,7 +12,7 @@ import { busyKey } from '../commands/busy-keys.ts'
 import { leadersOf, waitUntil } from '../commands/chaos/auto/cluster-roles.ts'
 import { Lab } from '../lab.ts'
 import type { RunOptions } from '../run/run-options.ts'
-import type { ActionCall, ActionSteps, FailedAction } from './action-steps.ts'
+import type { ActArguments, ActionSteps, FailedAction } from './action-steps.ts'
 import { transfersBeside } from './scenarios.ts'
 import { loadIsServed, PAUSE_LOAD, slowLinks } from './short-lab-text.ts'
 import { linesSince, type StepSource, StepWatch } from './step-watch.ts'
@@ -42,7 +42,7 @@ interface Attempt {
   readonly delayMs: number
   readonly source: StepSource
   /** The only arguments to try, and the calls that begin with them. */
-  readonly given?: { readonly call: ActionCall; readonly beside: readonly ActionCall[] }
+  readonly given?: { readonly call: ActArguments; readonly beside: readonly ActArguments[] }
 }
 
 export interface DiscoveryOptions {
@@ -196,7 +196,7 @@ async function bindRoles(lab: Lab, signal: AbortSignal): Promise<Map<EndpointId,
 }
 
 /** Returns the arguments to try, in an order that the seed chooses. Whether an action has work to do depends on them. */
-function callsOf({ run }: Lab, { name, place }: Attempt, names: ReadonlyMap<EndpointId, string>, { mode, seed }: Round): ActionCall[] {
+function callsOf({ run }: Lab, { name, place }: Attempt, names: ReadonlyMap<EndpointId, string>, { mode, seed }: Round): ActArguments[] {
   const { nodesWith, peersOf } = operatorOf(run)
   const { takesOther = false, takesKey = false } = mode.faults?.actionTraits?.[name] ?? {}
   const random = seededRandom(`${seed}/steps/${name}`)

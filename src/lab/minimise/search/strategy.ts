@@ -13,7 +13,7 @@ interface Attempt {
   /** Set if the attempt is only made when no other has repeated the failure. */
   readonly isLastResort?: true
   /** Set if a lab of this attempt that always fails ends the shrinking, even if it has a load. */
-  readonly isFinal?: true
+  readonly endsShrinking?: true
 }
 
 const REDUCE = [pass.removeSteps, pass.resetSettings, pass.simplifySteps]
@@ -25,7 +25,7 @@ const ATTEMPTS: readonly Attempt[] = [
     label: 'trying short labs of the last actions',
     start: repeatInShortLab,
     passes: [pass.harden, pass.removeSteps, pass.harden],
-    isFinal: true,
+    endsShrinking: true,
   },
   {
     label: 'trying the load alone',
@@ -115,7 +115,7 @@ export class Strategy {
       const replaysRun = attempt.start === pass.repeatOnRealServers && !search.isSimulated
       if (replaysRun && best === undefined && !search.signal.aborted) this.#onReplayed(current)
       for (const next of attempt.passes) if (current !== null && !search.signal.aborted) current = await next(search, current)
-      if (attempt.isFinal === true && current !== null && search.isRobust(current)) return
+      if (attempt.endsShrinking === true && current !== null && search.isRobust(current)) return
     }
   }
 
