@@ -6,7 +6,7 @@ import { outcomeOf } from './short-lab-outcome.ts'
 import type { ShortLabPlan } from './short-lab-plan.ts'
 import type { ShortLab } from './short-lab-text.ts'
 
-/** A lab that fails in half of its runs passes this many repeats once in 16 times. */
+/** A lab that fails in only half of its runs fails in all of these repeats once in 16 times. */
 export const REPEATS = 4
 /** How many other combinations are tried. */
 const MAX_OTHER_LABS = 48

@@ -58,7 +58,7 @@ function lastActionsOf(recording: Recording): string[] {
   return [...new Set(earlier.slice(-LAST_ACTIONS).flatMap(({ command }) => command.words[0] ?? []))]
 }
 
-/** The labs use only the kinds of fault that the round has used, since the system may not be meant to survive others. */
+/** The labs use only the kinds of fault that the round was allowed to use, since the system may not be meant to survive others. */
 function specOf(recording: Recording, actions: readonly string[]): RoundSpec {
   const { mode, seed, result } = recording
   const settings = Object.entries(changedSettings(recording)).flatMap(([name, value]) => (name === 'seed' ? [] : { name, value }))
