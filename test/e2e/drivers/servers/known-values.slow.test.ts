@@ -17,6 +17,7 @@ const RUN = '.splitbrain/latest'
 function project() {
   const dir = freshFolder()
   cpSync(join(ROOT, 'test/fixtures/known-values'), dir, { recursive: true })
+  cpSync(join(ROOT, 'examples/service/service-client.mjs'), join(dir, 'client.mjs'))
   const read = (file) => unpacked(readFileSync(join(dir, file), 'utf8'))
   let terminal = ''
   return {
