@@ -18,7 +18,7 @@ export interface StallExplanation {
   readonly waits: readonly string[]
   /** What each process does over and over. */
   readonly repeats: readonly string[]
-  /** Names the step after which no future recovers, or says why there is none. */
+  /** Names the step after which no future recovers, or says why there is none. That step need not be the faulty one. */
   readonly cause: string
   /** That step's number. */
   readonly step?: number

@@ -9,5 +9,5 @@ export function formatStall(stall: StallExplanation | null, width?: number): str
   if (stall === null) return []
   const section = (label: string, texts: readonly string[]): string[] =>
     texts.flatMap((text, at) => hang((at === 0 ? label : '').padEnd(LABEL_COLUMNS), text, LABEL_COLUMNS + 2, width))
-  return [...section('waits', stall.waits), ...section('repeats', stall.repeats), ...section('cause', [stall.cause])]
+  return [...section('waits', stall.waits), ...section('repeats', stall.repeats), ...section('stuck', [stall.cause])]
 }

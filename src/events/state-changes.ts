@@ -29,6 +29,10 @@ export function stateChanges(before: Json | undefined, after: Json | undefined, 
   return [...names].flatMap((name) => stateChanges(own(before, name), own(after, name), childPath(path, name)))
 }
 
+export function grows({ before, after }: StateChange): boolean {
+  return typeof before === 'number' && typeof after === 'number' && after > before
+}
+
 function isNested(value: unknown): value is Record<string, Json> {
   return typeof value === 'object' && value !== null && !isOp(value)
 }

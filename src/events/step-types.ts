@@ -48,6 +48,8 @@ export interface ObservedCall extends HandlerCall {
   readonly timer?: string
   /** In a user's protocol: the sender, if a message is the cause. */
   readonly sender?: EndpointId
+  /** In a user's protocol: the type of that message. */
+  readonly received?: string
   /** In a user's protocol. It is complete once the handler has returned. */
   readonly effects?: CallEffects | undefined
 }

@@ -87,6 +87,8 @@ export interface RunAccess {
   readonly addRow: ((text: string) => void) | null
   /** Reports a call of a user's handler, and then each of its log lines and events. Undefined if no steps are described. */
   readonly onHandler: ((call: ObservedCall, id: EndpointId) => (note: string) => void) | undefined
+  /** Reports that the test has taken the timeout from a client's operation, so that a schedule can repeat that. */
+  onDeadlineRemoved(client: EndpointId): void
   readonly onFiltered?: WorldObserver['onFiltered']
   /** The records that a node or helper would recover from its disk now. */
   readLog(id: EndpointId): readonly Uint8Array[]
@@ -145,6 +147,8 @@ export interface SimTest extends Partial<ProcessViews> {
   scopeOf?(longestFaultUs: number | null): SeedScope
   /** If absent, no fault outlasts the fault phase. */
   readonly progress?: ProgressCheck | undefined
+  /** Takes the timeout from a client's operation. Absent if the mode's clients always keep theirs. */
+  removeDeadline?(client: EndpointId): void
   /** Called at the moment at which the fault phase ends. */
   onFaultsEnd?(): void
   /** Why a run without a violation proves nothing. Null if it does. */

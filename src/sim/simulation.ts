@@ -58,8 +58,8 @@ export interface Simulation {
    * that one which was saved before there were calm seeds keeps its result.
    */
   readonly hasCalmSeeds?: boolean
-  /** Whether the mode has rules for the end of a run which `Scenario.idleRecovery` can judge without requests. */
-  readonly hasEndRules?: boolean
+  /** Whether the mode's recovery phase follows `Scenario.idleRecovery`. */
+  readonly hasIdleRecovery?: boolean
   readonly drawTest: SimTestFactory
   /** Absent if the mode's state cannot be copied. `sim --for` then runs only plain seeds. */
   createGuidedSearch?(mode: SimulatedMode, bug: string, seed: number, counts: SearchCounts): GuidedSearch

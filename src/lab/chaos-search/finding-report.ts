@@ -6,7 +6,7 @@ import type { Step } from '../../events/step-types.ts'
 import { packageVersion } from '../../package.ts'
 import { assert } from '../../protocol/assert.ts'
 import { ruleMeaning } from '../../sim/invariants/rule-meanings.ts'
-import { withoutFinalRequests } from '../../sim/schedule/idle-recovery.ts'
+import { withFewestRequests } from '../../sim/schedule/idle-recovery.ts'
 import { type ScheduleInMode, scheduleFileText } from '../../sim/schedule/saved-schedule.ts'
 import { sourceLines } from '../../sim/schedule/source-lines.ts'
 import { type Conflict, findConflict } from '../../sim/summary/conflict.ts'
@@ -31,7 +31,7 @@ export interface FindingReportInput {
 }
 
 export function findingReport({ failing, summary, project, again }: FindingReportInput): string {
-  const conflict = findConflict(withoutFinalRequests(failing))
+  const conflict = findConflict(withFewestRequests(failing))
   assert(conflict !== null, 'a shrunk schedule violates a rule')
   const { mode, bug = 'none' } = failing
   const { invariant, why } = conflict.violation

@@ -3,7 +3,6 @@ import { writeFileSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { writeRunFiles } from '../../report/recording/simulated-run-writer.ts'
 import { type SaveArgs, saveScheduleRun } from '../../sim/cli/save-run.ts'
-import { explainStall } from '../../sim/liveness/stall-explanation.ts'
 import { runWithPauses } from '../../sim/runner/interruptible.ts'
 import type { Schedule } from '../../sim/schedule/schedule.ts'
 import { recordSeed } from '../../sim/schedule/seed-schedule.ts'
@@ -49,8 +48,7 @@ export async function reportFinding(args: FindingArgs, finding: Finding): Promis
     return null
   }
   const failing = { mode, bug, schedule: shrunk.schedule }
-  const stall = shrunk.violation.isStall ? await runWithPauses(explainStall(failing), signal) : null
-  const summary = await runWithPauses(summariseTrace(failing, { stall }), signal)
+  const summary = await runWithPauses(summariseTrace(failing), signal)
   for (const line of summary === null ? [] : ['', ...summary.lines, '']) print(line)
   try {
     return await save(args, shrunk, summary)

@@ -65,7 +65,7 @@ export async function printShrunk(args: SaveArgs, shrunk: ShrunkSchedule, limitM
   const described = describeSchedule({ mode, bug, schedule }, MAX_PRINTED_STEPS)
   const shown = omitted > 0 ? described.steps.slice(-MAX_PRINTED_STEPS) : [...described.starts, ...described.steps]
   const stall = violation.isStall ? await runWithPauses(explainStall({ mode, bug, schedule }), signal) : null
-  const marked = await printSummary(args, schedule, shown, stall)
+  const marked = await printSummary(args, schedule, shown)
   for (const line of [BRACKETS_LEGEND, '', ...(omitted > 0 ? [`(${plural(omitted, 'earlier step')} left out)`] : [])]) print(line)
   for (const line of formatSteps(marked, { foldsRetries: true })) print(line)
   print('')

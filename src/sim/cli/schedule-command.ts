@@ -21,7 +21,7 @@ export async function runScheduleCommand(args: SavedRun & SaveArgs & { readonly 
   const warning = args.shrinkingStopped === true ? [NOT_FULLY_SHRUNK] : []
   const stall = result.violation?.isStall ? await runWithPauses(explainStall({ ...args, schedule: made })) : null
   for (const line of warning) print(line)
-  const steps = result.violation === null ? result.steps : await printSummary(args, made, result.steps, stall)
+  const steps = result.violation === null ? result.steps : await printSummary(args, made, result.steps)
   const lines = [
     ...[
       BRACKETS_LEGEND,

@@ -15,6 +15,7 @@ import { waitingClients } from './waiting-clients.ts'
 
 /** How long the search for the critical step may take. */
 const LIMIT_MS = 10_000
+const CAVEAT = 'The mistake may be in another step'
 const NOBODY_WAITS = 'no operation is waiting, but the nodes never reach the state that the rule requires'
 
 /** Returns null unless the schedule ends with `recover`, and violates liveness there. */
@@ -57,11 +58,11 @@ export function* explainStuckSeed({
 
 function describeCause({ mode, bug, schedule }: ScheduleInMode, critical: CriticalStep): string {
   const futures = plural(FUTURES, 'trial run')
-  if (critical.kind === 'none') return 'no single step is the cause: with different timing after the last step, the run recovers'
+  if (critical.kind === 'none') return 'after no single step: with different timing after the last step, the run recovers'
   if (critical.kind === 'start')
-    return `no step is the cause: none of ${futures} from the initial state recovers, so the protocol gets stuck without any earlier fault`
+    return `from the start: none of ${futures} from the initial state recovers, so the protocol gets stuck without any earlier fault`
   if (critical.kind === 'range')
-    return `perhaps ${critical.after + 1 === critical.upTo ? `step ${critical.upTo}` : `one of the steps ${critical.after + 1} to ${critical.upTo}`}. The search for the exact step ran out of time. It is faster on a shorter run`
+    return `perhaps after ${critical.after + 1 === critical.upTo ? `step ${critical.upTo}` : `one of the steps ${critical.after + 1} to ${critical.upTo}`}. The search for the exact step ran out of time. It is faster on a shorter run`
   const { step, lost } = critical
   const described = new DescribedRun({ mode, bug, ...schedule })
   described.run.apply(schedule.choices.slice(0, Math.max(0, step - 1)))
@@ -69,6 +70,6 @@ function describeCause({ mode, bug, schedule }: ScheduleInMode, critical: Critic
   const made = choice === undefined ? 'the start' : described.step(choice)
   const text = `step ${step} (${typeof made === 'string' ? made : made.text})`
   return lost === undefined
-    ? `${text}. Before this step the cluster can still recover, but after it none of ${futures} recovers`
-    : `the loss of what ${text} sends: ${lost}. Without this loss the cluster can recover, but with it none of ${futures} recovers`
+    ? `after ${text}. Before this step the cluster can still recover, but after it none of ${futures} recovers. ${CAVEAT}`
+    : `after the loss of what ${text} sends: ${lost}. Without this loss the cluster can recover, but with it none of ${futures} recovers. ${CAVEAT}`
 }

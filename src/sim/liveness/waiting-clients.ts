@@ -9,6 +9,10 @@ import { WINDOW_US } from './repetitions.ts'
 
 export interface WaitingClient {
   readonly client: HistoryEvent['client']
+  /** When it began its last operation. */
+  readonly askedUs: number
+  /** The code with which that operation was refused. */
+  readonly code?: string
   /** One sentence on what it waits for. */
   readonly text: string
 }
@@ -27,6 +31,7 @@ export function waitingClients(history: readonly HistoryEvent[], endUs: number):
     const end = last.type === 'fail' ? `fails with ${last.error}` : last.error === ABANDONED.code ? 'ends as unknown' : 'gets no answer'
     const from = `${Math.round(usOf(first) / MS)} ms`
     const span = tries.length === 1 ? ` since ${from}` : `. None of its ${tries.length} operations since ${from} has succeeded`
-    return [{ client, text: `${client}: ${operation} ${end}${span}` }]
+    const refusal = last.type === 'fail' && last.error !== undefined && { code: last.error }
+    return [{ client, askedUs: usOf(newest), ...refusal, text: `${client}: ${operation} ${end}${span}` }]
   })
 }

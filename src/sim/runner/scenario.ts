@@ -1,6 +1,6 @@
 /** Generates a simulated run's scenario from its seed: cluster, settings, network, disks, kinds of fault, and clients. */
 import { unreachable } from '../../protocol/assert.ts'
-import type { EndpointId } from '../../protocol/machine.ts'
+import type { EndpointId, Operation } from '../../protocol/machine.ts'
 import type { MachineMode } from '../../protocol/machine-mode.ts'
 import type { SettingSpec, Settings } from '../../protocol/mode.ts'
 import type { Random } from '../../protocol/random.ts'
@@ -45,6 +45,17 @@ export const ALL_FAULTS = [
 export type FaultName = (typeof ALL_FAULTS)[number]
 
 export const DEFAULT_CLOCK_SPREAD_MS = 1000
+
+/** The request that a stuck run does not serve. `rule` and `why` are those of the run's violation. */
+export interface StuckRequest {
+  readonly rule: string
+  readonly why: string
+  readonly client: EndpointId
+  /** Absent if it is the operation that the client has in flight when the faults end. */
+  readonly request?: Omit<Operation, 'id' | 'timeoutUs'>
+  /** The code with which it is refused. Absent if it gets no answer. */
+  readonly code?: string
+}
 
 export interface Scenario {
   readonly seed: number
@@ -109,6 +120,8 @@ export interface Scenario {
    * the run there, so its violation proves nothing, and it is never saved.
    */
   readonly idleRecovery?: 'first' | 'only'
+  /** Only with `idleRecovery: 'only'`. The recovery then judges this request, and no rule for the end. */
+  readonly stuckRequest?: StuckRequest
   /** Chooses other random requests for the recovery phase. Default: 0. */
   readonly finalDraw?: number
   readonly timerLateUs: number
@@ -117,6 +130,11 @@ export interface Scenario {
 }
 
 export type ScenarioChanges = Partial<Omit<Scenario, 'seed'>>
+
+export function givesUpAtRecovery({ idleRecovery, stuckRequest }: Scenario, client: EndpointId): boolean {
+  const isStuckInFlight = stuckRequest?.client === client && stuckRequest.request === undefined
+  return idleRecovery !== undefined && !isStuckInFlight
+}
 
 /** The seeds 8, 14, 20, and so on have stale messages. None of them has long faults. */
 export function isStaleSeed(seed: number): boolean {

@@ -29,7 +29,7 @@ import { MAX_WAKE_US, type SimEndpoint } from '../world/endpoint.ts'
 import type { HeldDatagram } from '../world/network.ts'
 import type { SimTrace } from '../world/trace.ts'
 import { World, type WorldObserver } from '../world/world.ts'
-import { type MemberChange, staleProfileOf } from './scenario.ts'
+import { givesUpAtRecovery, type MemberChange, staleProfileOf } from './scenario.ts'
 
 const POLL_US = 20 * MS
 /** How long clients keep sending requests after the last fault. */
@@ -105,6 +105,7 @@ export class SimRun implements RecoveryPhase {
       now: () => this.nowUs,
       addRow: trace.isRead ? (text) => trace.addRow(this.nowUs, text) : null,
       onHandler,
+      onDeadlineRemoved: (node) => observer?.onInput?.({ does: 'keep-waiting', node }, this.nowUs),
       onFiltered: observer?.onFiltered?.bind(observer),
       readLog: (id) => this.#world.servers.find((process) => process.id === id)?.readLog() ?? [],
     }
@@ -186,6 +187,7 @@ export class SimRun implements RecoveryPhase {
   }
 
   giveUp(client: EndpointId): void {
+    this.#observer?.onInput?.({ does: 'give-up', node: client }, this.nowUs)
     this.#client(client).process.control({ type: 'give-up' })
   }
 
@@ -207,7 +209,7 @@ export class SimRun implements RecoveryPhase {
   /** Runs the recovery phase after a schedule. */
   recover(inFlight: readonly HeldDatagram[], lasting: LastingFaults | null = null): void {
     this.#world.endManual(inFlight)
-    if (this.#test.scenario.idleRecovery !== undefined) for (const id of this.#clients.keys()) if (this.isBusy(id)) this.giveUp(id)
+    for (const id of this.#clients.keys()) if (givesUpAtRecovery(this.#test.scenario, id) && this.isBusy(id)) this.giveUp(id)
     this.#runRecoveryPhase(lasting)
   }
 

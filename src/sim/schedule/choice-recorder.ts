@@ -2,9 +2,9 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { EndpointId } from '../../protocol/machine.ts'
 import { MAX_WAKE_US, type SimEndpoint } from '../world/endpoint.ts'
-import type { Recovery, WorldInput, WorldObserver } from '../world/world.ts'
+import type { Recovery, World, WorldInput, WorldObserver } from '../world/world.ts'
 import { MessageLog, type SentMessage } from './message-log.ts'
-import { type Choice, type InputChoice, nameOf } from './schedule.ts'
+import { type Choice, type InputChoice, nameOf, processOf } from './schedule.ts'
 
 export class ChoiceRecorder implements WorldObserver {
   readonly choices: Choice[] = []
@@ -23,6 +23,8 @@ export class ChoiceRecorder implements WorldObserver {
 
   /** The newest turn: the index of its first choice, and whether a timer was due. */
   #turn = { start: 0, isDue: false, atUs: 0 }
+  /** The process that takes a turn in the current event. */
+  #running: EndpointId | null = null
   /** The messages that a directed scenario's filters kept from their receivers, and may still release. */
   readonly #withheld: SentMessage[] = []
 
@@ -36,7 +38,7 @@ export class ChoiceRecorder implements WorldObserver {
     if (input.does === 'recover') [this.recoveryAt, this.recovery] = [this.choices.length, input]
     else if (input.does === 'restart' && !this.#started.has(input.node)) this.choices.push({ ...input, atUs, batched: true })
     else if (input.does === 'invoke') this.#queue(input.client, input)
-    else if (input.does === 'sync' || input.does === 'restart' || input.does === 'set' || input.does === 'act')
+    else if (input.does === 'sync' || input.does === 'restart' || input.does === 'set' || input.does === 'act' || input.does === 'give-up')
       this.#queue(input.node, input)
     else {
       if (input.does === 'kill' || input.does === 'power-cut') this.#flush(input.node, atUs, false)
@@ -46,14 +48,23 @@ export class ChoiceRecorder implements WorldObserver {
 
   onTurn({ id, isDue, hasInput }: SimEndpoint, datagrams: readonly { readonly bytes: Uint8Array }[], atUs: number): void {
     for (const { bytes } of datagrams) {
-      // A corrupted datagram is a copy, and carries nothing: the receiver drops it.
-      for (const message of this.#carried.get(bytes) ?? [])
+      for (const message of this.#messagesIn(bytes))
         if (this.#completes(message, bytes)) this.#queue(id, { does: 'deliver', ...nameOf(message) })
     }
     this.#started.add(id)
     if ((isDue || (hasInput && atUs > MAX_WAKE_US)) && !this.#queued.has(id)) this.#queue(id, { does: 'timer', node: id })
     this.#turn = { start: this.choices.length, isDue, atUs }
     this.#flush(id, atUs, true)
+    this.#running = id
+  }
+
+  /** A process that wakes from a pause may have more inputs than one turn handles. Its next turn is a choice of its own. */
+  afterEvent(world: World): void {
+    const id = this.#running
+    this.#running = null
+    if (id === null || this.choices.length === this.#turn.start || this.#queued.has(id) || world.process(id)?.hasInput !== true) return
+    const at = this.choices.findLastIndex((choice) => processOf(choice) === id)
+    this.choices[at] = { ...(this.choices[at] as Choice & InputChoice), once: true }
   }
 
   /** Rewrites the choices of the turn in progress, so that they deliver these messages. A filter knows a message only by its content. */
@@ -69,6 +80,14 @@ export class ChoiceRecorder implements WorldObserver {
     }
     if (this.#turn.isDue && !this.#queued.has(id)) this.#queue(id, { does: 'timer', node: id })
     this.#flush(id, this.#turn.atUs, true)
+  }
+
+  /** A corrupted datagram is a copy, and carries nothing. So is one of a single message, which a schedule leaves in flight at `recover`. */
+  #messagesIn(bytes: Uint8Array): readonly SentMessage[] {
+    const carried = this.#carried.get(bytes)
+    if (carried !== undefined || this.recoveryAt === null) return carried ?? []
+    const message = this.#messages.all.findLast(({ datagrams }) => isDeepStrictEqual(datagrams[0], bytes))
+    return message === undefined ? [] : [message]
   }
 
   #completes(message: SentMessage, bytes: Uint8Array): boolean {

@@ -11,6 +11,7 @@ const KINDS: Readonly<Record<Choice['does'], Step['kind']>> = {
   ...{ deliver: 'deliver', timer: 'timer', invoke: 'invoke', sync: 'sync', restart: 'restart', recover: 'recover' },
   ...{ drop: 'network', duplicate: 'network', kill: 'crash', 'power-cut': 'crash' },
   ...{ wipe: 'fault', clock: 'fault', lie: 'fault', set: 'fault', act: 'invoke' },
+  ...{ 'give-up': 'timer', 'keep-waiting': 'timer' },
 }
 
 export function kindOf({ does }: Choice): Step['kind'] {
@@ -37,6 +38,8 @@ export function namedHandler(choice: Choice, handlers: readonly HandlerCall[]): 
       return beginning(`runs ${choice.name}`).at(-1)
     case 'restart':
       return beginning('starts')[0]
+    case 'give-up':
+      return handlers.find(({ givesUp }) => givesUp)
     default:
       return undefined
   }
@@ -63,6 +66,10 @@ export function describeChoice(choice: Choice, { message, isDuplicate = false, h
     }
     case 'act':
       return `${choice.node} ${formatCause({ kind: 'action', name: choice.name, args: choice.args })}`
+    case 'give-up':
+      return `${choice.node} ${namedHandler(choice, handlers)?.cause ?? 'gives up its operation'}`
+    case 'keep-waiting':
+      return `${choice.node} waits for its answer without a timeout`
     case 'kill':
       return `${choice.node} crashes`
     case 'power-cut':

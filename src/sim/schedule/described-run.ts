@@ -54,7 +54,7 @@ export class DescribedRun {
     this.#times = new ElapsedTimes(options.mode.simulation.showsSteps === true)
     const onNote = (text: string, id: EndpointId): void => void this.#notes.push({ id, text })
     const onHandler = (call: ObservedCall, id: EndpointId): ((note: string) => void) => {
-      const { timer: _timer, sender: _sender, effects, ...saved } = call
+      const { timer: _timer, sender: _sender, received: _received, effects, ...saved } = call
       this.#handlers.push({ id, call: saved })
       this.#times.onHandler(call, id)
       onCall?.(call, id)

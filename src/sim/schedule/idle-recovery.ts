@@ -1,40 +1,73 @@
 /**
- * Keeps the cause of a failure to converge among the steps of a schedule. The recovery phase sends requests of its own, which may make the
- * replicas differ, or repair them. A shrinker would then remove the steps that did the damage, and keep those that steer these requests.
+ * Keeps the cause of a stuck run among the steps of a schedule. The recovery phase sends requests of its own, which may do the damage, or
+ * repair it. A shrinker would then remove the steps that did the damage, and keep those that steer these requests. In the idle form of a
+ * schedule the recovery sends no request, or only the one that is not served.
  */
 import { isClient } from '../../protocol/endpoint-ids.ts'
-import type { ScenarioChanges } from '../runner/scenario.ts'
-import { ChoiceRecorder } from './choice-recorder.ts'
+import { waitingClients } from '../liveness/waiting-clients.ts'
+import type { SimViolation } from '../runner/run-violation.ts'
+import type { ScenarioChanges, StuckRequest } from '../runner/scenario.ts'
+import { brokenRule, type RecordedRecovery, recordRecovery, withEverMoreSteps, withSteps } from './recovery-steps.ts'
 import type { ScheduleInMode } from './saved-schedule.ts'
 import type { Choice, Schedule } from './schedule.ts'
-import { ScheduleRun } from './schedule-run.ts'
 
-/** The number of random sequences of final requests that are tried. If each makes the replicas converge, the schedule is no violation. */
+/** The number of random sequences of final requests that are tried. If the cluster recovers under each, the schedule is no violation. */
 const FINAL_DRAWS = 12
+/** The rules that demand answers. All other rules of liveness demand a state. */
+const SERVICE_RULES = ['recovers', 'progress']
 
 /** Returns a schedule that breaks the same rule without the recovery's requests, or null. If they did the damage, they become its steps. */
-export function idleFormOf({ mode, bug, schedule }: ScheduleInMode): Schedule | null {
-  const recovery = schedule.choices.at(-1)
-  if (recovery?.does !== 'recover' || mode.simulation.hasEndRules !== true) return null
-  const recorder = new ChoiceRecorder()
-  const run = new ScheduleRun({ mode, bug, ...schedule, observer: recorder })
-  run.apply(schedule.choices)
-  const violation = run.judge()
-  if (violation?.isStall !== true || recorder.recoveryAt === null) return null
-  const requests = untilLastAnswer(recorder.choices.slice(recorder.recoveryAt))
+export function idleFormOf(failing: ScheduleInMode, mayAddSteps = true): Schedule | null {
+  const recovery = failing.mode.simulation.hasIdleRecovery === true ? recordRecovery(failing) : null
+  const violation = recovery?.violation
+  if (recovery === null || violation?.isStall !== true) return null
+  for (const schedule of idleForms(failing.schedule, recovery, violation)) {
+    if (brokenRule({ ...failing, schedule }) === violation.invariant) return schedule
+    if (!mayAddSteps) break
+  }
+  return null
+}
+
+function* idleForms(schedule: Schedule, recovery: RecordedRecovery, violation: SimViolation): Generator<Schedule> {
   const idle = changed(schedule, { idleRecovery: 'only' })
-  const forms = [idle, { ...idle, choices: [...schedule.choices.slice(0, -1), ...requests, recovery] }]
-  return forms.find((form) => brokenRule({ mode, bug, schedule: form }) === violation.invariant) ?? null
+  if (SERVICE_RULES.includes(violation.invariant)) {
+    const stuckRequest = stuckRequestOf(recovery, violation)
+    if (stuckRequest !== null) yield* withEverMoreSteps(changed(idle, { stuckRequest }), recovery.steps)
+    return
+  }
+  // A request that is cut off may leave a state that only another request repairs, so the forms with whole requests come first.
+  yield* [idle, withSteps(idle, untilLastAnswer(recovery.steps))]
+  yield* withEverMoreSteps(idle, recovery.steps)
+}
+
+/** Of several clients that wait, the one that asked last is taken. The recovery phase ends at the first request that it gives up on. */
+function stuckRequestOf({ history, steps }: RecordedRecovery, { invariant, why, atUs }: SimViolation): StuckRequest | null {
+  const [waiting] = waitingClients(history, atUs).toSorted((a, b) => b.askedUs - a.askedUs)
+  if (waiting === undefined || waiting.client === undefined) return null
+  const { client, code } = waiting
+  const invoke = steps.findLast((step) => step.does === 'invoke' && step.client === client && (step.atUs ?? 0) < atUs)
+  return {
+    rule: invariant,
+    why,
+    client,
+    ...(invoke?.does === 'invoke' && { request: invoke.request }),
+    ...(code !== undefined && { code }),
+  }
 }
 
 /**
  * Returns a form of an idle schedule that still breaks the rule after final requests, or null. Only that is a violation, since a correct
- * protocol may need a request to converge.
+ * protocol may need a request to converge, and one request may rightly wait for another.
  */
 export function withFinalRequests({ mode, bug, schedule }: ScheduleInMode, rule: string): Schedule | null {
+  const { idleRecovery: _, stuckRequest: __, ...changes } = schedule.changes ?? {}
+  // An operation that is stuck in flight breaks the rule only if its client does not give up.
+  const recoveries: readonly ScenarioChanges[] = [...(SERVICE_RULES.includes(rule) ? [{}] : []), { idleRecovery: 'first' }]
   for (let finalDraw = 0; finalDraw < FINAL_DRAWS; finalDraw++) {
-    const form = changed(schedule, { idleRecovery: 'first', finalDraw })
-    if (brokenRule({ mode, bug, schedule: form }) === rule) return form
+    for (const recovery of recoveries) {
+      const form = { ...schedule, changes: { ...changes, ...recovery, finalDraw } }
+      if (brokenRule({ mode, bug, schedule: form }) === rule) return form
+    }
   }
   return null
 }
@@ -46,16 +79,16 @@ export function withoutFinalRequests(failing: ScheduleInMode): ScheduleInMode {
   return brokenRule(idle) === brokenRule(failing) ? idle : failing
 }
 
-function changed(schedule: Schedule, changes: ScenarioChanges): Schedule {
+/** Like `withoutFinalRequests`, and a request that is not served is the only one that the recovery sends. */
+export function withFewestRequests(failing: ScheduleInMode): ScheduleInMode {
+  const schedule = idleFormOf(failing, false)
+  return schedule === null ? failing : { ...failing, schedule }
+}
+
+export function changed(schedule: Schedule, changes: ScenarioChanges): Schedule {
   return { ...schedule, changes: { ...schedule.changes, ...changes } }
 }
 
 export function untilLastAnswer(choices: readonly Choice[]): readonly Choice[] {
   return choices.slice(0, choices.findLastIndex((choice) => choice.does === 'deliver' && isClient(choice.to)) + 1)
-}
-
-function brokenRule({ mode, bug, schedule }: ScheduleInMode): string | undefined {
-  const run = new ScheduleRun({ mode, bug, ...schedule })
-  run.apply(schedule.choices)
-  return run.judge()?.invariant
 }

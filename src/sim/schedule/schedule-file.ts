@@ -64,7 +64,7 @@ type FieldOf<C> = C extends unknown ? Exclude<keyof C, 'does'> : never
 
 const CHOICE_FIELDS: Readonly<Record<FieldOf<Choice>, Rule>> = {
   ...{ from: PROCESS, to: PROCESS, node: PROCESS, client: PROCESS, type: TEXT, name: TEXT, value: TEXT },
-  ...{ atUs: TIME, timeoutUs: TIME, batched: FLAG, unsynced: FLAG },
+  ...{ atUs: TIME, timeoutUs: TIME, batched: FLAG, unsynced: FLAG, once: FLAG },
   nth: [(value) => is.isCount(value) && value > 0, 'a whole number of at least 1'],
   stream: [is.oneOf(...STREAMS), STREAMS.join(' or ')],
   request: [isRequest, 'a request, such as {"f":"put","key":"x","value":"1"}'],
@@ -79,7 +79,7 @@ const CHOICE_FIELDS: Readonly<Record<FieldOf<Choice>, Rule>> = {
 
 type Field = keyof typeof CHOICE_FIELDS
 const MESSAGE = ['from', 'to', 'type', 'nth'] as const
-const TURN = ['batched', 'unsynced'] as const
+const TURN = ['batched', 'unsynced', 'once'] as const
 
 /** For each choice, its required values in order, and its named options besides `atUs`. */
 const CHOICE_SYNTAX: Readonly<Record<Choice['does'], readonly [values: readonly Field[], options?: readonly Field[]]>> = {
@@ -92,6 +92,8 @@ const CHOICE_SYNTAX: Readonly<Record<Choice['does'], readonly [values: readonly 
   restart: [['node'], TURN],
   set: [['node', 'name', 'value'], TURN],
   act: [['node', 'name', 'args'], TURN],
+  'give-up': [['node'], TURN],
+  'keep-waiting': [['node']],
   kill: [['node'], ['survives']],
   'power-cut': [['node'], ['survives']],
   wipe: [['node']],

@@ -19,7 +19,7 @@ import type { World, WorldObserver } from '../world/world.ts'
 import type { DiskView } from './lost-disks.ts'
 import { MessageLog, type SentMessage } from './message-log.ts'
 import { type Choice, type InputChoice, processOf, type Schedule } from './schedule.ts'
-import type { SteppedRun } from './stepped-run.ts'
+import { type ServerStates, type SteppedRun, toServerState } from './stepped-run.ts'
 
 /** The time between two steps that name none. It is the least delay of a network without faults. */
 export const STEP_US = 100
@@ -97,6 +97,11 @@ export class ScheduleRun implements SteppedRun {
     return this.test.workload.adapt?.(request) ?? request
   }
 
+  serverStates(): ServerStates {
+    const timersOf = (id: EndpointId): string[] => this.namedTimers(id).map(({ name }) => name)
+    return new Map(this.world.servers.map((server) => [server.id, toServerState(this.test.stateOf?.(server), timersOf(server.id))]))
+  }
+
   canMake(choice: Choice): boolean {
     return this.whyNot(choice) === null
   }
@@ -131,6 +136,10 @@ export class ScheduleRun implements SteppedRun {
     if (choice.does === 'timer') return process.hasInput || Number.isFinite(process.deadlineUs) ? null : `${id} has no timer`
     if (choice.does === 'sync') return process.disk.isWriting(choice.stream) ? null : `${id} has no disk write to sync`
     if (choice.does === 'act') return process.state === 'down' ? `${id} is down` : null
+    if (choice.does === 'give-up' || choice.does === 'keep-waiting') {
+      if (choice.does === 'keep-waiting' && this.test.removeDeadline === undefined) return 'the clients of this mode keep their timeouts'
+      return this.run.isBusy(id) ? null : `${id} waits for no answer`
+    }
     if (isClient(id) && !(this.#hasClientFaults && CLIENT_FAULTS.includes(choice.does)))
       return `${id} is a client, but this fault applies only to servers`
     if (choice.does === 'restart') return process.state === 'down' ? null : `${id} is up`
@@ -233,9 +242,12 @@ export class ScheduleRun implements SteppedRun {
       case 'lie':
         applyFaultAction(world, choice)
         break
+      case 'keep-waiting':
+        this.test.removeDeadline?.(choice.node)
+        break
       default:
         this.#giveInput(choice)
-        if (choice.batched !== true) this.#takeTurns(this.#process(processOf(choice) ?? ''), choice.unsynced !== true)
+        if (choice.batched !== true) this.#takeTurns(this.#process(processOf(choice) ?? ''), choice)
     }
     world.endEvent()
     this.#beginSearchedSteps()
@@ -271,15 +283,16 @@ export class ScheduleRun implements SteppedRun {
     } else if (choice.does === 'sync') this.#process(choice.node).completeWrite(choice.stream)
     else if (choice.does === 'invoke') this.run.invoke(choice.client, choice.request, choice.timeoutUs)
     else if (choice.does === 'act') this.world.act(this.#process(choice.node), choice.name, choice.args)
+    else if (choice.does === 'give-up') this.run.giveUp(choice.node)
     else if (choice.does === 'restart' || choice.does === 'set') applyFaultAction(this.world, choice)
     else if (choice.does !== 'timer') unreachable(choice)
   }
 
-  #takeTurns(process: SimEndpoint, syncs: boolean): void {
+  #takeTurns(process: SimEndpoint, { unsynced, once }: InputChoice): void {
     for (let turns = 1; turns <= MAX_TURNS; turns++) {
       process.turn()
-      if (syncs) for (const stream of STREAMS) if (process.disk.isWriting(stream)) process.completeWrite(stream)
-      if (!process.hasInput) return
+      if (unsynced !== true) for (const stream of STREAMS) if (process.disk.isWriting(stream)) process.completeWrite(stream)
+      if (once === true || !process.hasInput) return
     }
   }
 

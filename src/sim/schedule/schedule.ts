@@ -25,11 +25,15 @@ export type InputChoice = (
   | Extract<FaultAction, { does: 'set' }>
   /** Runs one of the `actions` of a user's protocol. */
   | Extract<WorldInput, { does: 'act' }>
+  /** Makes a client end its operation with an unknown outcome, as the recovery phase does with one that it no longer waits for. */
+  | { readonly does: 'give-up'; readonly node: EndpointId }
 ) & {
   /** The process takes no turn yet, and handles this input together with the next ones. */
   readonly batched?: true
   /** The process's disk writes stay in flight. By default they complete within the step. */
   readonly unsynced?: true
+  /** The process takes only one turn, which handles a limited number of inputs. By default it takes turns until none is left. */
+  readonly once?: true
 }
 
 export type Choice = (
@@ -39,6 +43,8 @@ export type Choice = (
   /** By default, nothing survives that was not synced. */
   | { readonly does: 'kill' | 'power-cut'; readonly node: EndpointId; readonly survives?: SurvivingBytes }
   | { readonly does: 'wipe'; readonly node: EndpointId }
+  /** Takes the timeout from a client's operation, as the recovery phase does under at-least-once delivery. */
+  | { readonly does: 'keep-waiting'; readonly node: EndpointId }
   | Extract<FaultAction, { does: 'clock' | 'lie' }>
   /** Ends all faults, lets the cluster run by itself, and runs the mode's final checks. No choice can follow it. */
   | Recovery

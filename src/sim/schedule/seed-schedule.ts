@@ -54,7 +54,7 @@ export function* recordSeed(options: SimOptions): Interruptible<SeedSchedule> {
     const recovered = attempt(candidate)
     if (recovered.repeats) return recovered
   }
-  if (violation?.isStall !== true || mode.simulation.hasEndRules !== true) return whole
+  if (violation?.isStall !== true || mode.simulation.hasIdleRecovery !== true) return whole
   yield
   const ended = attempt([...untilLastAnswer(choices), { does: 'recover' }])
   const schedule = withFinalRequests({ mode, bug, schedule: ended.schedule }, violation.invariant)

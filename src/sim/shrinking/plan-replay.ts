@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util'
 import type { FaultModel } from '../fault-model.ts'
 import type { NamedMessage } from '../schedule/message-index.ts'
 import { type Choice, nameOf } from '../schedule/schedule.ts'
-import type { SteppedRun } from '../schedule/stepped-run.ts'
+import type { ServerStates, SteppedRun } from '../schedule/stepped-run.ts'
 import { WipeGuard } from '../schedule/wipe-guard.ts'
 import type { Flush, Matching, Plan, TraceStep } from './plan.ts'
 import { TimingGuard } from './timing-guard.ts'
@@ -21,6 +21,8 @@ export class PlanReplay {
   readonly timing: TimingGuard
   /** Whether the choices lost more disks than the protocol tolerates, as a directed scenario may. */
   exceedsWipes = false
+  /** Set at `recover`, in the idle form of a schedule. */
+  statesAtRecovery: ServerStates | null = null
   readonly #wipes: WipeGuard
   readonly #run: SteppedRun
   readonly #model: FaultModel
@@ -91,6 +93,7 @@ export class PlanReplay {
     const timeUs = this.#run.timeOf(choice)
     this.steps.push(sent === undefined ? { choice, id, timeUs } : { choice, id, timeUs, sent })
     this.#plannedIds.push(plannedId ?? Math.floor(this.#plannedIds.at(-1) ?? 0) + 0.5)
+    if (choice.does === 'recover' && this.#run.scenario.idleRecovery === 'only') this.statesAtRecovery = this.#run.serverStates()
     yield choice
     this.timing.record(choice)
     this.#wipes.record(choice)

@@ -2,12 +2,14 @@
 import { ASYNCHRONOUS, type FaultModel } from '../fault-model.ts'
 import type { SimViolation } from '../runner/run-violation.ts'
 import type { ScenarioChanges } from '../runner/scenario.ts'
-import type { Schedule } from '../schedule/schedule.ts'
+import type { Choice, Schedule } from '../schedule/schedule.ts'
 import { ScheduleRun, type ScheduleRunOptions } from '../schedule/schedule-run.ts'
+import type { SteppedRun } from '../schedule/stepped-run.ts'
 import type { SimulatedMode } from '../simulation.ts'
 import type { ConfirmedTrace, Plan, Trace } from './plan.ts'
 import { PlanReplay } from './plan-replay.ts'
 import type { ShrinkEngine, TrialRun } from './shrink-engine.ts'
+import type { StuckState } from './stuck-state.ts'
 
 /** The rules that stand for any error. Two such violations are the same only if their messages are. */
 const GENERIC_RULES = ['assertion', 'exception', 'mistake', 'purity']
@@ -32,24 +34,32 @@ export class PlanRunner {
   readonly engine: ShrinkEngine | undefined
   readonly #start: ScheduleRunOptions
   readonly #needsWholeRun: boolean
+  readonly #stuck: StuckState | null
 
-  /** Returns null if the schedule violates no rule. */
-  static of(mode: SimulatedMode, bug: string, schedule: Schedule): PlanRunner | null {
+  /** Returns null if the schedule violates no rule. With `stuck`, a run counts as a violation only if its steps reach that state. */
+  static of(mode: SimulatedMode, bug: string, schedule: Schedule, stuck: StuckState | null = null): PlanRunner | null {
     const { seed, changes = {}, choices } = schedule
     const run = new ScheduleRun({ mode, bug, seed, changes })
     const model = run.test.faultModel ?? ASYNCHRONOUS
     const replay = new PlanReplay(run, model)
     replay.applyExactly(choices)
     const violation = run.judge()
-    if (violation === null) return null
+    if (violation === null || !reaches(stuck, replay, run, changes)) return null
     const duplicates = model.duplicates || replay.steps.some(({ sent }) => sent?.isDuplicate)
     const original = { steps: replay.steps, changes, scenario: run.scenario, violation, failsInStep: failsInStep(run) }
     const limitsWipes = model.limitsWipes === true && !replay.exceedsWipes
     const engine = mode.simulation.createShrinkEngine?.(mode, bug, schedule)
-    return new PlanRunner({ mode, bug, seed }, { ...model, ...replay.timing.bounds, duplicates, limitsWipes }, original, engine)
+    return new PlanRunner({ mode, bug, seed }, { ...model, ...replay.timing.bounds, duplicates, limitsWipes }, original, engine, stuck)
   }
 
-  private constructor(start: ScheduleRunOptions, model: FaultModel, original: ConfirmedTrace, engine: ShrinkEngine | undefined) {
+  private constructor(
+    start: ScheduleRunOptions,
+    model: FaultModel,
+    original: ConfirmedTrace,
+    engine: ShrinkEngine | undefined,
+    stuck: StuckState | null,
+  ) {
+    this.#stuck = stuck
     this.model = model
     this.original = original
     this.engine = engine
@@ -66,6 +76,7 @@ export class PlanRunner {
     const violation = run.judge()
     const work = Math.max(run.choices.length, run.world.stats.steps)
     if (!fits || violation === null || identityOf(violation) !== identityOf(this.original.violation)) return { trace: null, work }
+    if (!reaches(this.#stuck, replay, run, changes)) return { trace: null, work }
     const trace = { steps: replay.steps, changes, scenario: run.scenario, violation, failsInStep: failsInStep(run) }
     return { trace: !this.#needsWholeRun || this.#failsAsWholeRun(trace) ? trace : null, work }
   }
@@ -77,15 +88,27 @@ export class PlanRunner {
     const replay = new PlanReplay(run, this.model)
     const fits = replay.applyPlan(plan, maxSteps)
     const work = Math.max(replay.steps.length, run.turns)
-    const trace = fits && this.#seemsToFail(run) ? { steps: replay.steps, changes, scenario: run.scenario } : null
+    const fails = fits && this.#seemsToFail(run) && reaches(this.#stuck, replay, run, changes)
+    const trace = fails ? { steps: replay.steps, changes, scenario: run.scenario } : null
     return run.needsSimulator ? null : { trace, work }
   }
 
   engineReproduces({ steps, changes }: Trace): boolean {
     const run = this.engine?.start(changes)
     if (!run) return false
-    new PlanReplay(run, this.model).applyExactly(steps.map(({ choice }) => choice))
-    return this.#seemsToFail(run) && !run.needsSimulator
+    const replay = new PlanReplay(run, this.model)
+    replay.applyExactly(steps.map(({ choice }) => choice))
+    return this.#seemsToFail(run) && !run.needsSimulator && reaches(this.#stuck, replay, run, changes)
+  }
+
+  /** Replays the choices as they are, with no step added. `fails` is null if the simulator refuses the run. */
+  exactly(choices: readonly Choice[]): { readonly fails: boolean | null; readonly work: number } {
+    const { changes, violation } = this.original
+    const run = new ScheduleRun({ ...this.#start, changes })
+    const replay = new PlanReplay(run, this.model)
+    replay.applyExactly(choices)
+    const fails = run.judge()?.invariant === violation.invariant && reaches(this.#stuck, replay, run, changes)
+    return { fails: run.refusal === null ? fails : null, work: run.world.stats.steps }
   }
 
   #seemsToFail(run: TrialRun): boolean {
@@ -102,6 +125,10 @@ export class PlanRunner {
     run.apply([...steps.map(({ choice }) => choice), { does: 'recover' }])
     return run.judge()?.invariant === this.original.violation.invariant
   }
+}
+
+function reaches(stuck: StuckState | null, { statesAtRecovery: before }: PlanReplay, run: SteppedRun, changes: ScenarioChanges): boolean {
+  return stuck === null || (before !== null && stuck.isReached({ before, after: run.serverStates() }, changes))
 }
 
 function failsInStep({ violation, choices }: ScheduleRun): boolean {

@@ -59,7 +59,7 @@ export function withChoice(step: TraceStep, choice: Choice): TraceStep {
   return { ...step, choice }
 }
 
-export function without(step: TraceStep, ...fields: readonly ('atUs' | 'batched' | 'unsynced' | 'survives')[]): TraceStep {
+export function without(step: TraceStep, ...fields: readonly ('atUs' | 'batched' | 'unsynced' | 'once' | 'survives')[]): TraceStep {
   if (!fields.some((field) => field in step.choice)) return step
   const choice: Record<string, unknown> = { ...step.choice }
   for (const field of fields) delete choice[field]
@@ -99,5 +99,5 @@ export function originsOf(steps: readonly TraceStep[]): TraceStep[] {
 
 /** Returns the step with its disk writes completed within it; null for a step that only completes one. */
 export function withInstantSync(step: TraceStep): TraceStep | null {
-  return step.choice.does === 'sync' ? null : without(step, 'unsynced', 'batched', 'survives')
+  return step.choice.does === 'sync' ? null : without(step, 'unsynced', 'batched', 'once', 'survives')
 }

@@ -4,6 +4,8 @@ import { runWithPauses } from '../runner/interruptible.ts'
 import type { SimViolation } from '../runner/run-violation.ts'
 import type { ScenarioChanges } from '../runner/scenario.ts'
 import { idleFormOf, withFinalRequests } from '../schedule/idle-recovery.ts'
+import { recordRecovery, violationOf, withEverMoreSteps, withoutRecovery } from '../schedule/recovery-steps.ts'
+import type { ScheduleInMode } from '../schedule/saved-schedule.ts'
 import type { Schedule } from '../schedule/schedule.ts'
 import { scheduleOfSeed } from '../schedule/seed-schedule.ts'
 import type { SimulatedMode } from '../simulation.ts'
@@ -25,9 +27,15 @@ import {
   truncate,
 } from './removal-passes.ts'
 import { type Pass, ShrinkState } from './shrink-state.ts'
+import { StuckState } from './stuck-state.ts'
+import { separateTimers } from './timer-separation.ts'
 
 export const DEFAULT_LIMIT_MS = 30_000
 const PAIR_REACH = 4
+/** The part of the time that the first shrinking of a stuck run may take. */
+const FIRST_SHARE = 0.5
+/** The work of the second shrinking is mostly the turns of the recovery phase, which cost less than the steps of a schedule. */
+const STUCK_WORK_FACTOR = 3
 /** The search ends when this many runs for each step of the trace have found no shorter one. */
 const SEARCH_RUNS_PER_STEP = 80
 /** On the fast engine a short trace gets more runs, up to a total that takes some tenths of a second. */
@@ -63,21 +71,48 @@ export interface ShrunkSchedule extends ShrinkProgress {
 
 type Shrinking = ScheduleShrinkOptions & { readonly schedule: Schedule }
 
-/** Returns null if the schedule violates no rule. A failure to converge is shrunk in its idle form, unless the result is no violation. */
+/** Returns null if the schedule violates no rule. The steps of the recovery phase that the violation needs become ordinary ones. */
 export async function shrinkSchedule(options: Shrinking): Promise<ShrunkSchedule | null> {
   const { mode, bug, schedule, limitMs = DEFAULT_LIMIT_MS } = options
   const endMs = performance.now() + limitMs
-  const idle = idleFormOf({ mode, bug, schedule })
-  const shrunk = idle && (await shrinkAsGiven({ ...options, schedule: idle }))
-  const whole = shrunk && withFinalRequests({ mode, bug, schedule: shrunk.schedule }, shrunk.violation.invariant)
-  if (shrunk !== null && whole !== null) return { ...shrunk, schedule: whole }
-  return shrinkAsGiven({ ...options, limitMs: endMs - performance.now() })
+  const plain = withoutRecovery({ mode, bug, schedule })
+  const stuck = plain === null ? await shrinkStuck(options, endMs) : null
+  return stuck ?? shrinkAsGiven({ ...options, schedule: plain ?? schedule, limitMs: endMs - performance.now() }, null)
 }
 
-async function shrinkAsGiven(options: Shrinking): Promise<ShrunkSchedule | null> {
+/**
+ * Shrinks a stuck run in its idle form, twice. The first time finds a short way to the point of no return. The second has the recovery's
+ * steps from there to the stuck state too. Returns null if there is no idle form, or if the result is no violation under final requests.
+ */
+async function shrinkStuck(options: Shrinking, endMs: number): Promise<ShrunkSchedule | null> {
+  const { mode, bug, limitWork = Number.POSITIVE_INFINITY } = options
+  const leftMs = (): number => endMs - performance.now()
+  const idle = idleFormOf(options)
+  const first = idle && (await shrinkAsGiven({ ...options, schedule: idle, limitMs: FIRST_SHARE * leftMs() }, null))
+  if (first === null) return null
+  const reaching = first.ended === 'aborted' ? null : reachingStuckState({ mode, bug, schedule: first.schedule })
+  const limits = { limitMs: leftMs(), limitWork: STUCK_WORK_FACTOR * limitWork }
+  const second = reaching && (await shrinkAsGiven({ ...options, ...limits, schedule: reaching.schedule }, reaching.stuck))
+  const both = second && { ...second, stepsBefore: Math.max(first.stepsBefore, second.stepsBefore), runs: first.runs + second.runs }
+  for (const shrunk of both === null ? [first] : [both, first]) {
+    const schedule = withFinalRequests({ mode, bug, schedule: shrunk.schedule }, shrunk.violation.invariant)
+    const violation = schedule && violationOf({ mode, bug, schedule })
+    if (schedule !== null && violation !== null) return { ...shrunk, schedule, violation }
+  }
+  return null
+}
+
+function reachingStuckState(idle: ScheduleInMode): { readonly schedule: Schedule; readonly stuck: StuckState } | null {
+  const stuck = new StuckState(idle)
+  for (const schedule of withEverMoreSteps(idle.schedule, recordRecovery(idle)?.steps ?? []))
+    if (PlanRunner.of(idle.mode, idle.bug ?? 'none', schedule, stuck) !== null) return { schedule, stuck }
+  return null
+}
+
+async function shrinkAsGiven(options: Shrinking, stuck: StuckState | null): Promise<ShrunkSchedule | null> {
   const { mode, bug = 'none', schedule, limitMs = DEFAULT_LIMIT_MS, limitWork = Number.POSITIVE_INFINITY, signal, onProgress } = options
   const endMs = performance.now() + limitMs
-  const runner = PlanRunner.of(mode, bug, schedule)
+  const runner = PlanRunner.of(mode, bug, schedule, stuck)
   if (runner === null) return null
   const state = new ShrinkState(mode, runner)
   const progress = (): ShrinkProgress => ({ steps: state.best.steps.length, stepsBefore: state.original.steps.length, runs: state.runs })
@@ -92,6 +127,7 @@ async function shrinkAsGiven(options: Shrinking): Promise<ShrunkSchedule | null>
   const isOutOfWork = state.cost >= limitWork
   state.confirmBest()
   if (ended === 'finished' || state.steps.at(-1)?.choice.does !== 'recover') await runWithPauses(orderCausally(state))
+  await runWithPauses(separateTimers(state, { mode, bug, seed: schedule.seed }), signal)
   const { steps, changes, violation } = state.confirmed
   const start = { seed: schedule.seed, ...(Object.keys(changes).length > 0 && { changes }) }
   return { schedule: { ...start, choices: steps.map(({ choice }) => choice) }, violation, ...progress(), ended, isOutOfWork }

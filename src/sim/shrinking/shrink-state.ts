@@ -114,6 +114,11 @@ export class ShrinkState {
     return trace !== null
   }
 
+  /** Makes the current trace the result, though it may be longer than `best`. The engine must not be in use. */
+  keepCurrent(): void {
+    if ('violation' in this.current) this.best = this.confirmed = this.current as ConfirmedTrace
+  }
+
   #setEngineUse(confirms: Confirms | null): void {
     this.#confirms = confirms
     this.#isReproduced = confirms !== null && this.#runner.engineReproduces(this.current)

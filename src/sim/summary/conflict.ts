@@ -9,11 +9,13 @@ import type { RuleWitness } from '../../protocol/rule-witness.ts'
 import { MS } from '../../protocol/time.ts'
 import { ruleStateOf } from '../../user-protocol/rule-state.ts'
 import { isObject } from '../../util/schema.ts'
+import { lastingFaultsOf } from '../liveness/lasting-faults.ts'
 import { waitingClients } from '../liveness/waiting-clients.ts'
 import type { SimViolation } from '../runner/run-violation.ts'
 import type { DescribedRun } from '../schedule/described-run.ts'
 import type { ScheduleInMode } from '../schedule/saved-schedule.ts'
 import { ReplayedRun } from './replayed-run.ts'
+import { describeRetries } from './retries.ts'
 import { findTimeouts, type Timeout } from './timeouts.ts'
 import { overlap, stringsIn, wordsOf } from './values.ts'
 
@@ -32,6 +34,8 @@ export interface Conflict {
   readonly steps: readonly Step[]
   /** See `ReplayedRun.recovery`. */
   readonly recovery: readonly Step[]
+  /** In a stuck run of a user's protocol, a sentence on what the servers do over and over. */
+  readonly retries: string | null
   readonly timeouts: readonly Timeout[]
   readonly operations: readonly ConflictingOperation[]
   /** The events that the rule rests on, each with the number of the step that emitted it. */
@@ -52,7 +56,7 @@ export interface Conflict {
 
 /** Replays the schedule. Returns null if it violates no rule. */
 export function findConflict(failing: ScheduleInMode): Conflict | null {
-  const { described, stepOfEvent, recovery, ignored } = new ReplayedRun(failing)
+  const { described, stepOfEvent, recovery, ignored, lastCalls } = new ReplayedRun(failing)
   const { run, steps } = described
   const violation = run.judge()
   if (violation === null) return null
@@ -65,7 +69,9 @@ export function findConflict(failing: ScheduleInMode): Conflict | null {
     ...waiting.flatMap(({ client }) => all.findLast(({ invoke }) => invoke.client === client) ?? []),
   ].slice(-MAX_WITNESSES)
   const events = (witness?.events ?? []).toSorted((a, b) => a.atMs - b.atMs).slice(-MAX_WITNESSES)
-  const isIdle = run.scenario.idleRecovery === 'only'
+  const last = run.choices.at(-1)
+  const isStuck = violation.isStall === true && last?.does === 'recover' && failing.mode.simulation.showsSteps === true
+  const isIdle = run.scenario.idleRecovery === 'only' && run.scenario.stuckRequest === undefined
   const fields = witness?.fields ?? fieldsNamedIn(violation.why, described)
   const states = described.starts.flatMap(({ process, state }) => {
     const read = (witness?.fields ?? []).filter((field) => field.process === process)
@@ -90,6 +96,7 @@ export function findConflict(failing: ScheduleInMode): Conflict | null {
   })
   return {
     ...{ violation, steps, recovery, states, isIdle, ignored },
+    retries: isStuck ? describeRetries(lastCalls, lastingFaultsOf(last), violation.atUs) : null,
     timeouts: findTimeouts([...described.starts, ...steps, ...recovery]),
     operations: operations.map((operation) => ({
       ...operation,

@@ -3,11 +3,12 @@ import type { Step, StepMessage, StepPart } from '../../events/step-types.ts'
 import { isClient } from '../../protocol/endpoint-ids.ts'
 import { timerCause } from '../../protocol/step-phrases.ts'
 import type { Interruptible } from '../runner/interruptible.ts'
+import { changed } from '../schedule/idle-recovery.ts'
 import type { ScheduleInMode } from '../schedule/saved-schedule.ts'
-import { type Choice, keyOf } from '../schedule/schedule.ts'
-import { ScheduleRun } from '../schedule/schedule-run.ts'
+import { keyOf } from '../schedule/schedule.ts'
 import { type TraceStep, without } from '../shrinking/plan.ts'
 import { PlanRunner } from '../shrinking/plan-runner.ts'
+import { StuckState } from '../shrinking/stuck-state.ts'
 
 /** The limit on the steps of all replays. It counts work and not time, so that a schedule always has the same summary. */
 const MAX_WORK = 30_000
@@ -19,7 +20,8 @@ const ADDED_STEPS = 1_000
 export class Counterfactuals {
   /** Whether a question was answered with false only because the work was used up. */
   wasCutShort = false
-  readonly #failing: ScheduleInMode
+  /** Whether the steps lead all the way to a stuck state. A step is then needed if the run does not reach that state without it. */
+  readonly reachesStuckState: boolean
   readonly #steps: readonly Step[]
   readonly #runner: PlanRunner
   readonly #needed = new Map<number, boolean>()
@@ -28,12 +30,16 @@ export class Counterfactuals {
 
   /** `steps` describes the schedule's choices. Returns null if the schedule violates no rule. */
   static of(failing: ScheduleInMode, steps: readonly Step[], maxWork = MAX_WORK): Counterfactuals | null {
-    const runner = PlanRunner.of(failing.mode, failing.bug ?? 'none', failing.schedule)
-    return runner && new Counterfactuals(failing, steps, runner, maxWork)
+    const { mode, bug = 'none', schedule } = failing
+    // The first liveness rules have the shortest wait. A replay that recovers only later leaves a needed step unnamed, and names no needless one.
+    const brief = changed(schedule, { livenessRules: 1 })
+    const stuck = schedule.changes?.idleRecovery === 'only' ? PlanRunner.of(mode, bug, brief, new StuckState(failing)) : null
+    const runner = stuck ?? PlanRunner.of(mode, bug, schedule)
+    return runner && new Counterfactuals(steps, runner, stuck !== null, maxWork)
   }
 
-  private constructor(failing: ScheduleInMode, steps: readonly Step[], runner: PlanRunner, maxWork: number) {
-    this.#failing = failing
+  private constructor(steps: readonly Step[], runner: PlanRunner, reachesStuckState: boolean, maxWork: number) {
+    this.reachesStuckState = reachesStuckState
     this.#steps = steps
     this.#runner = runner
     this.#maxWork = maxWork
@@ -46,6 +52,13 @@ export class Counterfactuals {
       this.#needed.get(step) ?? (step > 0 && (yield* this.#avoidsViolation(others)) && !(yield* this.#onlyLetsTimePass(step)))
     this.#needed.set(step, isNeeded)
     return isNeeded
+  }
+
+  /** Whether the step is a timer that changes a state, and that a replay cannot leave out, since it would fire in a later step. */
+  isDueTimer(number: number): boolean {
+    const step = this.#steps[number - 1]
+    const isTimed = this.#runner.original.steps.slice(number).some(({ choice }) => choice.does === 'timer' || choice.atUs !== undefined)
+    return step?.kind === 'timer' && step.changes.length > 0 && isTimed && hasTimerThatWouldFireLater(step, this.#steps)
   }
 
   /**
@@ -69,15 +82,15 @@ export class Counterfactuals {
       this.wasCutShort = true
       return false
     }
-    const { changes, violation } = this.#runner.original
+    const { changes } = this.#runner.original
     yield
     const { trace, work } = this.#runner.inSimulator({ plan: { steps }, changes, maxSteps: steps.length + ADDED_STEPS })
     this.#work += steps.length + work * TURN_COST
     if (trace !== null) return false
     yield
-    const run = this.#replay(steps.map(({ choice }) => choice))
-    this.#work += steps.length + run.world.stats.steps * TURN_COST
-    return run.judge()?.invariant !== violation.invariant && run.refusal === null
+    const exact = this.#runner.exactly(steps.map(({ choice }) => choice))
+    this.#work += steps.length + exact.work * TURN_COST
+    return exact.fails === false
   }
 
   /**
@@ -85,18 +98,11 @@ export class Counterfactuals {
    * that did.
    */
   *#onlyLetsTimePass(number: number): Interruptible<boolean> {
-    const { steps, violation } = this.#runner.original
+    const { steps } = this.#runner.original
     if (number === steps.length || hasTimerThatWouldFireLater(this.#steps[number - 1] as Step, this.#steps)) return false
     yield
     const timed = steps.map(({ choice, timeUs }, at) => (at < number || timeUs === undefined ? choice : { ...choice, atUs: timeUs }))
-    return this.#replay(timed.toSpliced(number - 1, 1)).judge()?.invariant === violation.invariant
-  }
-
-  #replay(choices: readonly Choice[]): ScheduleRun {
-    const { mode, bug, schedule } = this.#failing
-    const run = new ScheduleRun({ mode, bug, ...schedule })
-    run.apply(choices)
-    return run
+    return this.#runner.exactly(timed.toSpliced(number - 1, 1)).fails === true
   }
 }
 

@@ -1,7 +1,7 @@
 /** Replays a schedule for its summary. The recovery phase is one step, so what its handlers change is recorded separately. */
 
 import { stateChanges } from '../../events/state-changes.ts'
-import type { ObservedCall, Step } from '../../events/step-types.ts'
+import type { ObservedCall, Step, StepPart } from '../../events/step-types.ts'
 import type { HistoryEvent } from '../../history/event-types.ts'
 import { isClient } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
@@ -24,7 +24,11 @@ export class ReplayedRun {
   readonly recovery: Step[] = []
   /** The handlers of the recovery phase that got a message from another server, and changed nothing. */
   readonly ignored: { readonly sender: EndpointId; readonly step: Step }[] = []
-  #callsLeft = 0
+  /** The first handlers of the recovery phase, whatever they did. */
+  readonly calls: Pick<StepPart, 'source' | 'changes'>[] = []
+  /** For each handler that a server ran in the recovery phase, the time of its last call. */
+  readonly lastCalls = new Map<string, { readonly id: EndpointId; readonly call: ObservedCall; readonly atUs: number }>()
+  #callsLeft: number | null = null
   /** For each process, the names of its timers that were set before the recovery phase and have not fired. */
   readonly #earlierTimers = new Map<EndpointId, Set<string | undefined>>()
   #running: { readonly call: ObservedCall; readonly id: EndpointId; readonly before: Json } | null = null
@@ -48,6 +52,9 @@ export class ReplayedRun {
 
   #onHandler(call: ObservedCall, id: EndpointId): void {
     this.#endHandler()
+    if (this.#callsLeft === null) return
+    const key = `${id} ${call.timer} ${call.received}`
+    if (!isClient(id)) this.lastCalls.set(key, { id, call, atUs: this.described.run.nowUs })
     if (this.#callsLeft-- > 0) this.#running = { call, id, before: this.described.readState(id) }
   }
 
@@ -60,10 +67,13 @@ export class ReplayedRun {
     const changes = before === null || state === null ? [] : stateChanges(before, state)
     const step = { number: choices.length, atUs: nowUs, kind: 'recover', process: id, text: `${id} ${call.cause}` } as const
     const isEarlierTimer = this.#earlierTimers.get(id)?.delete(call.timer) === true
-    const notes = isEarlierTimer ? formatOutput({ events: [], sends: call.effects?.sends ?? [], ended: null }) : []
+    const sends = formatOutput({ events: [], sends: call.effects?.sends ?? [], ended: null })
+    const notes = isEarlierTimer ? sends : []
+    this.calls.push({ ...call, changes })
     const made = { ...step, handlers: [call], changes, sent: [], notes, state, timers: this.described.timersOf(id) }
     const { sender = id } = call
     if (changes.length > 0 || isEarlierTimer) this.recovery.push(made)
-    else if (sender !== id && !isClient(sender) && !isClient(id)) this.ignored.push({ sender, step: { ...made, notes: ['no change'] } })
+    else if (sender !== id && !isClient(sender) && !isClient(id))
+      this.ignored.push({ sender, step: { ...made, notes: ['no change', ...sends] } })
   }
 }

@@ -107,8 +107,8 @@ function weightOf(change: StateChange, step: Step, conflict: Conflict): number {
   // A process that only remembers the request which it has just received tells nothing new.
   const isRemembered = isClient(step.message?.from ?? '') && path.startsWith('memory.') && before === undefined && step.sent.length > 0
   if (valuesIn(after, conflict.values).length > 0) return isDurable(path) ? 7 : isRemembered ? 0 : 6
-  // A field of the memory that is removed is most often bookkeeping that has ended.
-  if (after === undefined && !isDurable(path)) return step.kind === 'restart' ? 1 : 0
+  // A field of the memory that is removed is most often bookkeeping that has ended, unless time or a crash has ended it.
+  if (after === undefined && !isDurable(path)) return step.kind === 'restart' || step.kind === 'timer' ? 1 : 0
   const isNested = /[.[]/.test(path.replace(/^(disk|memory)\./, ''))
   return (isDurable(path) ? 3 : 1) + (before === undefined ? 0 : 0.5) + (isNested ? 0 : 1)
 }

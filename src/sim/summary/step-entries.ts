@@ -1,16 +1,17 @@
 /** Formats the steps of a summary. A step gets one to three rows, and keeps the details that say most about the conflict. */
 
 import { TEXT_WIDTH } from '../../events/step-text.ts'
-import type { Step, StepMessage } from '../../events/step-types.ts'
+import type { Step, StepMessage, StepPart } from '../../events/step-types.ts'
 import { isClient } from '../../protocol/endpoint-ids.ts'
+import { timerCause } from '../../protocol/step-phrases.ts'
 import { formatNamedMessage, isOp } from '../../user-protocol/step-text.ts'
 import { groupBy } from '../../util/group-by.ts'
 import { isObject } from '../../util/schema.ts'
 import { ellipsize, textWidth } from '../../util/text-width.ts'
 import { type Conflict, isNamedIn, isRead } from './conflict.ts'
 import { changeText, compact, type Detail, detailsOf, withoutInnerNames } from './step-details.ts'
-import { loses, type RankedStep } from './step-ranking.ts'
-import { INDENT, wrap } from './summary-text.ts'
+import { loses, onlyResends, type RankedStep } from './step-ranking.ts'
+import { INDENT, wrap, wrapWithin } from './summary-text.ts'
 import { overlap, valuesIn } from './values.ts'
 
 /** A detail of this weight is worth a third row. */
@@ -27,10 +28,39 @@ export function formatEntries(chosen: readonly RankedStep[], conflict: Conflict,
   const shownFields: Record<string, unknown> = {}
   return inOrder.flatMap((entry) => {
     const prefix = `* ${String(entry.step.number).padEnd(INDENT - 3)} `
-    const rows = formatEntry(prefix, entry, conflict, chosen.indexOf(entry) < longEntries ? 3 : 2, shownFields)
+    const maxRows = chosen.indexOf(entry) < longEntries ? 3 : 2
+    const rows =
+      entry.step.kind === 'recover' && conflict.retries !== null
+        ? wrapWithin(prefix, conflict.retries, INDENT, maxRows)
+        : handlersOf(entry, conflict).flatMap((own) => formatEntry(prefix, own, conflict, maxRows, shownFields))
     if (isObject(entry.step.message?.body)) Object.assign(shownFields, entry.step.message.body)
     const inside = entry.step.kind === 'recover' ? tellingHandlers(conflict, chosen) : []
     return [...rows, ...inside.flatMap((step) => formatEntry('    - ', { step, reasons: [], weight: 0 }, conflict, 2, {}))]
+  })
+}
+
+/**
+ * Divides a step if a timer in it changes the state, so that the timer has an entry with its own line of source. The other handlers of
+ * the step stay together.
+ */
+function handlersOf(entry: RankedStep, conflict: Conflict): RankedStep[] {
+  const { step } = entry
+  const { parts = [] } = step
+  const isApart = ({ isNamed, cause, changes }: StepPart): boolean =>
+    isNamed !== true && cause?.startsWith(timerCause('')) === true && changes.length > 0
+  if (!parts.some(isApart)) return [entry]
+  const withOnly = (own: readonly StepPart[]): Step => ({
+    ...step,
+    parts: own,
+    ...{ changes: own.flatMap(({ changes }) => changes), notes: own.flatMap(({ notes }) => notes), sent: own.flatMap(({ sent }) => sent) },
+  })
+  const rest = parts.filter((part) => !isApart(part))
+  const first = rest.find(({ isNamed }) => isNamed) ?? rest[0]
+  return parts.flatMap((part) => {
+    if (!isApart(part)) return part === first ? [{ ...entry, step: withOnly(rest) }] : []
+    const { message: _, ...timer } = withOnly([{ ...part, isNamed: true }])
+    const own: Step = { ...timer, kind: 'timer', text: `${step.process} ${part.cause}` }
+    return first !== undefined && onlyResends(own, conflict, withOnly(rest).sent) ? [] : [{ ...entry, step: own }]
   })
 }
 
@@ -104,9 +134,12 @@ function formatEntry(prefix: string, entry: RankedStep, conflict: Conflict, maxR
   const details = detailsOf(entry, conflict)
   const source = (entry.step.parts?.find(({ isNamed }) => isNamed) ?? entry.step.handlers[0])?.source?.replace(/^.*\/(?=.*\/)/, '') ?? ''
   const roomIn = (rows: readonly string[]): number => TEXT_WIDTH - textWidth(rows.at(-1) ?? '') - textWidth(source)
-  // A reader begins at the handlers of the conflict, so their place in the source goes before their last detail.
-  const heightOf = (rows: readonly string[]): number =>
-    rows.length + Number(entry.reasons.includes('conflict') && source !== '' && roomIn(rows) < 2)
+  // A reader opens the source of these handlers first, so its place goes before their last detail.
+  const isSuspect = entry.step.kind === 'timer' || entry.reasons.includes('conflict')
+  const heightOf = (rows: readonly string[], detailCount: number): number => {
+    const needsSource = isSuspect || (entry.reasons.includes('unusual') && detailCount > 1)
+    return rows.length + Number(needsSource && source !== '' && roomIn(rows) < 2)
+  }
   const rowsOf = (head: string, kept: readonly Detail[]): string[] => {
     const listed = details
       .filter((detail) => kept.includes(detail))
@@ -122,7 +155,7 @@ function formatEntry(prefix: string, entry: RankedStep, conflict: Conflict, maxR
     const kept: Detail[] = []
     for (const detail of details.toSorted((a, b) => b.weight - a.weight)) {
       const allowed = detail.weight >= THIRD_ROW_WEIGHT ? maxRows : Math.max(2, Math.min(maxRows, rowsOf(text, kept).length))
-      if (heightOf(rowsOf(text, [...kept, detail])) <= allowed) kept.push(detail)
+      if (heightOf(rowsOf(text, [...kept, detail]), kept.length + 1) <= allowed) kept.push(detail)
     }
     const rows = rowsOf(text, kept)
     return { rows, weight: rows.length > maxRows ? -1 : kept.reduce((sum, detail) => sum + detail.weight, weight) }
@@ -136,13 +169,11 @@ function formatEntry(prefix: string, entry: RankedStep, conflict: Conflict, maxR
 /** Returns the step's sentence and shorter forms of it, with weights that compete with those of the details. */
 function headsOf({ step, reasons }: RankedStep, shownFields: Fields): Detail[] {
   const { text, message, kind, isDuplicate } = step
-  // The write that breaks a rule for the end is always a point of no return, even if another step should have prevented or undone it.
-  const critical = reasons.includes('critical') && !reasons.includes('writes') ? ' (the critical step)' : ''
-  if (kind !== 'deliver' || message === undefined) return formsOf(text, text).map((form) => ({ ...form, text: form.text + critical }))
+  if (kind !== 'deliver' || message === undefined) return formsOf(text, text)
   const how = isDuplicate ? ', a duplicate' : reasons.includes('late') ? `, late (sent in step ${message.sentIn})` : ''
   return formsOf(formatNamedMessage(message), withoutRepeats(message, shownFields)).map((form) => ({
     ...form,
-    text: `${message.to} receives ${form.text} from ${message.from}${how}${critical}`,
+    text: `${message.to} receives ${form.text} from ${message.from}${how}`,
   }))
 }
 

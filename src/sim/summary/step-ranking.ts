@@ -2,17 +2,19 @@
  * Ranks the steps of a failing run by how much they tell about its conflict. In a shrunk run nearly every step is needed, so a replay
  * without a step cannot choose among them. The ranking is a heuristic: it decides what is tested and shown, and claims nothing.
  */
+import { grows } from '../../events/state-changes.ts'
 import type { StateChange, Step, StepMessage } from '../../events/step-types.ts'
 import { isClient } from '../../protocol/endpoint-ids.ts'
 import { type Conflict, type ConflictingOperation, isRead } from './conflict.ts'
+import { isUnusual } from './usual-effects.ts'
 import { overlap, recordsWith, valuesIn } from './values.ts'
 
 /** What can be remarkable about a step, and its weight. */
 const WEIGHTS = {
   /** The step emits an event of the conflict, is the last to write a field that the rule read, or breaks the rule. */
   conflict: 100,
-  /** The step is the critical step of a stuck run. */
-  critical: 70,
+  /** A handler of the step changes other fields than it does in a run without faults, or such a run never calls it. */
+  unusual: 50,
   /** After the step, its process no longer has a value of the conflict. */
   loses: 60,
   fault: 60,
@@ -53,6 +55,9 @@ export type Reason = keyof typeof WEIGHTS
  */
 const SHARES = { sender: 0.6, setter: 0.6, source: 0.9, writer: 0.4, predecessor: 0.3 }
 
+/** The weight from which a share is taken is at most this, so that a step with many reasons does not lift its whole past. */
+const MAX_SHARED = 70
+
 export interface RankedStep {
   readonly step: Step
   readonly reasons: readonly Reason[]
@@ -60,7 +65,8 @@ export interface RankedStep {
 }
 
 export interface Findings {
-  readonly critical: number | undefined
+  /** See `usualEffects`. */
+  readonly usual: ReadonlySet<string> | null
   /** The numbers of the steps whose message must be late for the rule to break. */
   readonly late: ReadonlySet<number>
 }
@@ -82,7 +88,7 @@ export function rankSteps(conflict: Conflict, findings: Findings): RankedStep[] 
       predecessor: earlier.findLast(({ changes }) => changes.length > 0),
     }
     for (const name of ['sender', 'setter', 'source', 'writer', 'predecessor'] as const) {
-      const share = SHARES[name] * Math.min(WEIGHTS.critical, Math.max(own, fromLater))
+      const share = SHARES[name] * Math.min(MAX_SHARED, Math.max(own, fromLater))
       inherited.set(sources[name], Math.max(inherited.get(sources[name]) ?? 0, share))
     }
     return {
@@ -104,11 +110,11 @@ function isImplied({ number, kind, process, changes }: Step, { steps, operations
   return kind === 'sync' || kind === 'network' || (isClient(process ?? '') && kind !== 'timer' && number < steps.length)
 }
 
-/** Whether a timer only sends what its process has sent before, and at most counts its tries. */
-function onlyResends(step: Step, { steps }: Conflict): boolean {
+/** Whether a timer only sends what its process has sent before, and at most counts its tries. `sentBefore` is of the same step. */
+export function onlyResends(step: Step, { steps }: Conflict, sentBefore: readonly StepMessage[] = []): boolean {
   const { kind, number, sent, changes, notes } = step
   if (kind !== 'timer' || number === steps.length || sent.length === 0 || notes.length > 0 || !changes.every(grows)) return false
-  const earlier = new Set(earlierStepsOf(step, steps).flatMap((other) => other.sent.map(contentOf)))
+  const earlier = new Set([...earlierStepsOf(step, steps).flatMap((other) => other.sent), ...sentBefore].map(contentOf))
   return sent.every((message) => earlier.has(contentOf(message)))
 }
 
@@ -124,10 +130,6 @@ function contentOf({ from, to, type, body }: StepMessage): string {
   return JSON.stringify([from, to, type, body])
 }
 
-function grows({ before, after }: StateChange): boolean {
-  return typeof before === 'number' && typeof after === 'number' && after > before
-}
-
 /** A step that does what an earlier one did, as at a second replica, tells less. */
 function discountRepeats(ranked: readonly RankedStep[], conflict: Conflict): RankedStep[] {
   const seen = new Set<string>()
@@ -141,7 +143,7 @@ function discountRepeats(ranked: readonly RankedStep[], conflict: Conflict): Ran
   })
 }
 
-function reasonsOf(step: Step, conflict: Conflict, { critical, late }: Findings): Reason[] {
+function reasonsOf(step: Step, conflict: Conflict, { usual, late }: Findings): Reason[] {
   const { number, kind, changes, message, process } = step
   const { steps, values } = conflict
   const held = valuesIn(earlierStepsOf(step, steps).at(-1)?.state, values)
@@ -152,8 +154,7 @@ function reasonsOf(step: Step, conflict: Conflict, { critical, late }: Findings)
   const effects = Number(changes.length > 0) + Number(step.sent.length > 0)
   const facts: Record<Reason, boolean> = {
     conflict: isEmitter || number === steps.length || (writes(step) && !steps.slice(number).some(writes)),
-    // The last resend before a timeout is the last chance to recover, but no decision of the protocol.
-    critical: number === critical && !onlyResends(step, conflict),
+    unusual: usual !== null && isUnusual(step, usual),
     loses: changes.some((change) => loses(change, step, conflict)),
     fault: kind === 'crash' || kind === 'restart' || kind === 'fault',
     late: late.has(number),

@@ -2,6 +2,7 @@
 import { formatCompletion, formatInvocation } from '../../checkers/explain/verdict-format.ts'
 import { hang, TEXT_WIDTH } from '../../events/step-text.ts'
 import { formatValue } from '../../user-protocol/step-text.ts'
+import { plural } from '../../util/plural.ts'
 import { ellipsize, printable } from '../../util/text-width.ts'
 import type { SimViolation } from '../runner/run-violation.ts'
 import type { Conflict, ConflictingOperation } from './conflict.ts'
@@ -10,19 +11,23 @@ import { changeText, compact } from './step-details.ts'
 /** A screen of 24 rows also holds the shell's prompt. */
 export const SUMMARY_ROWS = 23
 export const STEP_MARK = '[*]'
+export const IN_TRACE = `The trace below has all, with ${STEP_MARK} on these.`
+export const IN_DEBUGGER = '"splitbrain debug" shows all.'
 export const INDENT = 6
 const MAX_REASON_ROWS = 4
 const MAX_STATES = 3
 /** The messages of these built-in rules end with sentences that begin with "If", and say how to relax the rule. */
 const RULES_WITH_ADVICE = ['recovers', 'progress']
 
-export function formatConflict({ violation, operations, states }: Conflict): string[] {
+export function formatConflict({ violation, operations, states, retries }: Conflict): string[] {
+  // The reason of a stuck run names the operation that waits.
+  const listed = retries === null ? operations : []
   const reason = wrapWithin('Summary: ', `${violation.invariant}: ${findingOf(violation)}`, 2, MAX_REASON_ROWS)
   const fields = states.slice(0, MAX_STATES).map(({ process, changes }) => {
     const values = changes.map(({ path, after }) => changeText(after === undefined ? { path } : { path, after }))
     return `${process} ends with ${values.join('; ')}`
   })
-  return [...reason, ...[...operations.map(formatOperation), ...fields].flatMap((text) => wrapWithin('  ', text, INDENT, 1))]
+  return [...reason, ...[...listed.map(formatOperation), ...fields].flatMap((text) => wrapWithin('  ', text, INDENT, 1))]
 }
 
 /** Returns what happened. Advice on relaxing the rule would take the rows of the steps, and is printed below the trace. */
@@ -49,12 +54,26 @@ function ownData(value: unknown): string | null {
   }
 }
 
-export function formatFooter(namesSteps: boolean, wasCutShort: boolean): string[] {
-  if (!namesSteps) return [`No step is named: no ${wasCutShort ? 'tested ' : ''}step was shown to be needed by itself.`]
-  return [
-    `Each numbered step is needed to break this rule. Others ${wasCutShort ? 'were not all tested' : 'may be needed too'}.`,
-    `${STEP_MARK} marks them in the trace. A message to a (receiver) does not arrive.`,
+export interface Footer {
+  /** The number of steps that the summary names, and of all steps. */
+  readonly shown: number
+  readonly all: number
+  /** See `Counterfactuals.reachesStuckState`. */
+  readonly isStuck: boolean
+  readonly hasUntestedTimer: boolean
+  readonly wasCutShort: boolean
+  readonly whereAll: string
+}
+
+export function formatFooter({ shown, all, isStuck, hasUntestedTimer, wasCutShort, whereAll }: Footer): string[] {
+  const leftOut = `${all - shown} of ${plural(all, 'step')} ${all - shown === 1 ? 'is' : 'are'} left out. ${whereAll}`
+  if (shown === 0) return wrap('', `No ${wasCutShort ? 'tested ' : ''}step is needed by itself.${all > 0 ? ` ${leftOut}` : ''}`, 0)
+  const sentences = [
+    `Each step shown is needed to ${isStuck ? 'reach the stuck state' : 'break the rule'}${hasUntestedTimer ? ' or is a due timer' : ''}, but it may be correct.`,
+    'A message to a (receiver) does not arrive.',
+    ...(shown < all ? [leftOut] : []),
   ]
+  return wrap('', sentences.join(' '), 0)
 }
 
 export function wrap(prefix: string, text: string, indent: number): string[] {
@@ -62,7 +81,7 @@ export function wrap(prefix: string, text: string, indent: number): string[] {
 }
 
 /** Wraps a text, and cuts off what needs more than `maxRows`. */
-function wrapWithin(prefix: string, text: string, indent: number, maxRows: number): string[] {
+export function wrapWithin(prefix: string, text: string, indent: number, maxRows: number): string[] {
   const rows = wrap(prefix, text, indent)
   const last = rows.slice(maxRows - 1).map((row, at) => (at === 0 ? row : row.trim()))
   return [...rows.slice(0, maxRows - 1), ...(last.length > 0 ? [last.join(' ')] : [])].map((row) => ellipsize(row, TEXT_WIDTH))

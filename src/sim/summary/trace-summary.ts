@@ -1,14 +1,14 @@
 /** Summarises a failing schedule on one screen: what conflicts, and the most telling of the steps without which the rule is not broken. */
-import type { StallExplanation } from '../../events/saved-steps.ts'
 import type { Step } from '../../events/step-types.ts'
 import type { Interruptible } from '../runner/interruptible.ts'
-import { withoutFinalRequests } from '../schedule/idle-recovery.ts'
+import { withFewestRequests } from '../schedule/idle-recovery.ts'
 import { MAX_OUTCOMES, type ScheduleInMode } from '../schedule/saved-schedule.ts'
 import { type ConflictingOperation, findConflict } from './conflict.ts'
 import { Counterfactuals } from './counterfactuals.ts'
 import { formatEntries, tellingHandlers } from './step-entries.ts'
 import { isOvertaken, type RankedStep, rankSteps } from './step-ranking.ts'
-import { formatConflict, formatFooter, SUMMARY_ROWS } from './summary-text.ts'
+import { formatConflict, formatFooter, IN_DEBUGGER, SUMMARY_ROWS } from './summary-text.ts'
+import { usualEffects } from './usual-effects.ts'
 
 const MAX_STEPS = 8
 /** The choice ends when so many steps have found no room. A step that is much less telling should not fill the last row. */
@@ -27,35 +27,47 @@ export interface TraceSummary {
 }
 
 export interface SummaryOptions {
-  readonly stall?: StallExplanation | null
+  /** A sentence that says how to see the steps that are left out. */
+  readonly whereAll?: string
   /** The limit on the steps of all replays. */
   readonly maxWork?: number
 }
 
 /** The schedule must hold only choices that can be made. Returns null if it violates no rule. */
-export function* summariseTrace(given: ScheduleInMode, { stall, maxWork }: SummaryOptions = {}): Interruptible<TraceSummary | null> {
+export function* summariseTrace(
+  given: ScheduleInMode,
+  { whereAll = IN_DEBUGGER, maxWork }: SummaryOptions = {},
+): Interruptible<TraceSummary | null> {
   const { length } = given.schedule.choices
   if (length > MAX_OUTCOMES)
     return { lines: [`No summary: this trace has more than ${MAX_OUTCOMES} steps.`], steps: [], late: [], recovery: [] }
-  const failing = withoutFinalRequests(given)
+  const failing = withFewestRequests(given)
   const conflict = findConflict(failing)
   yield
   const replays = conflict && Counterfactuals.of(failing, conflict.steps, maxWork)
   if (conflict === null || replays === null) return null
-  const ranked = rankSteps(conflict, { critical: stall?.step, late: yield* lateSteps(conflict.steps, replays) })
+  const ranked = rankSteps(conflict, { usual: usualEffects(given), late: yield* lateSteps(conflict.steps, replays) })
   const operations: ConflictingOperation[] = []
   for (const operation of conflict.operations) operations.push(yield* withNeededSteps(operation, replays))
   const head = formatConflict({ ...conflict, operations })
+  const untested = new Set<Step>()
   const layOut = (chosen: readonly RankedStep[], longEntries = LONG_ENTRIES): string[] => [
     ...head,
     ...formatEntries(chosen, conflict, longEntries),
-    ...formatFooter(chosen.length > 0 || operations.some(({ steps }) => steps.length > 0), replays.wasCutShort),
+    ...formatFooter({
+      shown: inOrder([...operations.flatMap(({ steps }) => steps), ...chosen.map(({ step }) => step.number)]).length,
+      all: length,
+      hasUntestedTimer: chosen.some(({ step }) => untested.has(step)),
+      ...{ isStuck: replays.reachesStuckState, wasCutShort: replays.wasCutShort, whereAll },
+    }),
   ]
   const chosen: RankedStep[] = []
   let misfits = 0
   for (const entry of ranked) {
     if (entry.weight === 0 || chosen.length === MAX_STEPS || misfits === MAX_MISFITS) break
-    if (!(yield* replays.isNeeded(entry.step.number))) continue
+    const isNeeded = yield* replays.isNeeded(entry.step.number)
+    if (!isNeeded && (replays.wasCutShort || !replays.isDueTimer(entry.step.number))) continue
+    if (!isNeeded) untested.add(entry.step)
     if (layOut([...chosen, entry]).length <= SUMMARY_ROWS) chosen.push(entry)
     else misfits++
   }

@@ -164,7 +164,9 @@ export class SimEndpoint {
   /** Puts a datagram into the socket buffer. Returns false if the endpoint is down or the buffer is full. For `decoded`, see `NodeCore`. */
   deliver(from: EndpointId, bytes: Uint8Array, decoded?: readonly unknown[]): boolean {
     const size = socketBufferCost(bytes.length)
-    if (this.state === 'down' || (this.#inboxBytes + size > INBOX_BYTES && this.#options.lossless !== true)) return false
+    // A schedule has only the messages that did arrive. It delivers each in a datagram of its own, so they take more room than they did.
+    const isLimited = this.#options.lossless !== true && this.#world.isManual !== true
+    if (this.state === 'down' || (isLimited && this.#inboxBytes + size > INBOX_BYTES)) return false
     this.#inbox.push({ from, bytes, decoded })
     this.#inboxBytes += size
     if (this.state === 'up') this.scheduleTurn()

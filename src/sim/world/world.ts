@@ -44,6 +44,8 @@ export type WorldInput =
   | { readonly does: 'kill' | 'power-cut'; readonly node: EndpointId; readonly survives?: SurvivingBytes }
   | { readonly does: 'wipe'; readonly node: EndpointId }
   | { readonly does: 'restart'; readonly node: EndpointId }
+  | { readonly does: 'give-up'; readonly node: EndpointId }
+  | { readonly does: 'keep-waiting'; readonly node: EndpointId }
   | { readonly does: 'clock'; readonly node: EndpointId; readonly rate: number; readonly jumpMs: number }
   | { readonly does: 'lie'; readonly node: EndpointId; readonly how: string | null }
   | { readonly does: 'set'; readonly node: EndpointId; readonly name: string; readonly value: string }

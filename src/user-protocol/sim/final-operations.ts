@@ -4,7 +4,7 @@ import type { Id, Op } from '../../protocol/public/types.ts'
 import { SECOND } from '../../protocol/time.ts'
 import type { Stall } from '../../sim/invariants/invariant-checker.ts'
 import type { LastingFaults } from '../../sim/liveness/lasting-faults.ts'
-import type { Scenario } from '../../sim/runner/scenario.ts'
+import type { Scenario, StuckRequest } from '../../sim/runner/scenario.ts'
 import { FRESH_CLIENT } from '../../sim/sim-test.ts'
 import type { Program } from '../resolved-definition.ts'
 import { formatOp } from '../step-text.ts'
@@ -59,7 +59,7 @@ export class FinalOperations {
     this.#judgesEach = scenario.livenessRules !== 1
     this.#judgesKeys = this.#judgesEach && scenario.livenessRules !== 2
     this.#judgesRefusals = this.#judgesKeys && scenario.livenessRules !== 3
-    this.#clientsGiveUp = scenario.idleRecovery !== undefined
+    this.#clientsGiveUp = scenario.idleRecovery !== undefined && scenario.stuckRequest === undefined
   }
 
   /** Only `at-least-once` promises an answer to each operation. An `at-most-once` write is lost for good if its node crashes. */
@@ -74,6 +74,17 @@ export class FinalOperations {
   checkProgress(phase: FinalPhase, faults: LastingFaults): Stall | null {
     const judgesEach = this.#judgesEach && this.#program.definition.progress?.eachOperation !== false
     return new QuorumOperations(this.#program, this.#requests, phase, faults).check(judgesEach)
+  }
+
+  /** Whether the request of an earlier run is not served in this one either, if no other request is sent. */
+  staysStuck(phase: FinalPhase, { client, request, code }: StuckRequest): boolean {
+    if (request === undefined) {
+      this.#awaitInFlight(phase)
+      return this.#waitingInFlight().some((op) => op.client === client)
+    }
+    const acceptsCode = (other: string): boolean => code === undefined || kindOfRefusal(other) !== kindOfRefusal(code)
+    const canAsk = client === FRESH_CLIENT || phase.oldClients.includes(client)
+    return canAsk && !phase.isBusy(client) && this.#requests.retry(phase, () => request, { client, acceptsCode }) !== null
   }
 
   /** Returns why the protocol has not recovered, or null. */
@@ -252,10 +263,15 @@ export class FinalOperations {
     return this.#inFlight.filter((op) => this.#cluster.isInFlight(op) && !this.#cluster.hasReply(op))
   }
 
-  #checkInFlight(phase: FinalPhase): string | null {
+  /** Returns for how long it waited, as text. */
+  #awaitInFlight(phase: FinalPhase): string {
     const wait = this.#requests.beginWait(phase)
     while (this.#waitingInFlight().length > 0 && !wait.isOver) phase.advance(wait.pollUs(POLL_US))
-    const waited = wait.text
+    return wait.text
+  }
+
+  #checkInFlight(phase: FinalPhase): string | null {
+    const waited = this.#awaitInFlight(phase)
     for (const op of this.#waitingInFlight()) {
       if (mayWait(this.#program, op.f)) continue
       if (this.#isWaitingPlausible([op.f]) && (this.#isUnserved(phase, op.f) || !this.#waitingInFlight().includes(op))) continue

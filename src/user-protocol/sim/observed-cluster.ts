@@ -199,9 +199,14 @@ export class ObservedCluster {
     return [...this.#machines].flatMap(([id, machine]) => {
       const { op } = machine.state
       if (op === null || op.via !== undefined || this.#processes.get(id)?.up !== true) return []
-      machine.removeDeadline()
+      this.removeDeadline(id)
       return [op]
     })
+  }
+
+  removeDeadline(client: Id): void {
+    this.#machines.get(client)?.removeDeadline()
+    this.#run?.onDeadlineRemoved(client)
   }
 
   isInFlight({ client, id }: Op): boolean {
@@ -261,7 +266,7 @@ export class ObservedCluster {
           {
             cause: formatCause(event),
             ...(event.kind === 'timer' && { timer: timerName(event.name) }),
-            ...(event.kind === 'message' && { sender: event.from }),
+            ...(event.kind === 'message' && { sender: event.from, received: event.message.type }),
             ...sourceOfHandler(this.#program, id, event),
             effects: call,
           },

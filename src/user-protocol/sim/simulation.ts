@@ -3,7 +3,7 @@
 import type { RuleStatus } from '../../events/step-types.ts'
 import type { HistoryEvent } from '../../history/event-types.ts'
 import { assert } from '../../protocol/assert.ts'
-import type { MachineTimer } from '../../protocol/machine.ts'
+import type { EndpointId, MachineTimer } from '../../protocol/machine.ts'
 import type { MachineMode } from '../../protocol/machine-mode.ts'
 import type { RuleWitness } from '../../protocol/rule-witness.ts'
 import { reached } from '../../protocol/situations.ts'
@@ -75,7 +75,7 @@ export function simulationOf(mode: MachineMode, overrides: SimOverrides = {}): S
     situations: situationsOf(program),
     showsSteps: true,
     hasCalmSeeds: overrides.scenario === undefined,
-    hasEndRules: Object.keys(program.operations).length > 0 && hasEndRules(program),
+    hasIdleRecovery: true,
     rulesOf: ({ clients }) => ({
       always: [],
       atEnd:
@@ -99,10 +99,6 @@ export function simulationOf(mode: MachineMode, overrides: SimOverrides = {}): S
 export function clusterOf(test: SimTest): ObservedCluster {
   assert(test instanceof CustomSimTest, "the test is that of a user's protocol")
   return test.cluster
-}
-
-function hasEndRules({ definition: { atEnd = {}, guarantees = {} } }: Program): boolean {
-  return Object.keys(atEnd).length > 0 || Object.values(guarantees).some(({ liveness }) => liveness !== undefined)
 }
 
 function adviceOnAnswering({ client, definition }: Program): string {
@@ -254,8 +250,9 @@ class CustomSimTest implements SimTest {
       // An edited schedule may name a quorum that the protocol cannot rely on.
       const { isUp } = phase.faultView()
       const counted = faults.quorum.filter((id) => isUp(id) && limits.isTrusted?.(id))
-      if (counted.length >= limits.quorumSize(this.scenario.nodes.length))
-        this.#noProgress = this.#finalOperations.checkProgress(phase, faults)
+      if (counted.length < limits.quorumSize(this.scenario.nodes.length)) return
+      if (this.scenario.idleRecovery !== 'only') this.#noProgress = this.#finalOperations.checkProgress(phase, faults)
+      else this.#requireStuckRequest(phase, 'progress')
     }
     return { ...limits, check }
   }
@@ -316,6 +313,10 @@ class CustomSimTest implements SimTest {
     ])
   }
 
+  removeDeadline(client: EndpointId): void {
+    this.#cluster.removeDeadline(client)
+  }
+
   onFaultsEnd(): void {
     this.#faultsEndedUs = this.#run?.now() ?? 0
     this.#finalOperations.onFaultsEnd()
@@ -326,7 +327,11 @@ class CustomSimTest implements SimTest {
       this.#control.script(new FinalRequests(this.#program, this.workload, this.scenario.seed, this.#waitLimits), phase)
       return
     }
-    const { idleRecovery } = this.scenario
+    const { idleRecovery, stuckRequest } = this.scenario
+    if (stuckRequest !== undefined) {
+      this.#requireStuckRequest(phase, 'recovers')
+      return
+    }
     const unmetWhenIdle = idleRecovery === undefined ? undefined : this.#awaitEndRules(phase)
     if (idleRecovery === 'only') {
       this.#deferred = unmetWhenIdle ?? null
@@ -344,6 +349,11 @@ class CustomSimTest implements SimTest {
     if (this.scenario.clients.length > 0 && !this.#hasSucceeded) this.#requireAnswersWithoutFaults()
     const stall = stalled === null ? awaitEndRules() : (this.#brokenGuarantee('liveness') ?? new Stall('recovers', stalled))
     this.#deferred = this.#brokenGuarantee('safety') ?? stall ?? this.#checkEachOperation(phase) ?? this.#noProgress
+  }
+
+  #requireStuckRequest(phase: RecoveryPhase, rule: string): void {
+    const { stuckRequest } = this.scenario
+    if (stuckRequest?.rule === rule && this.#finalOperations.staysStuck(phase, stuckRequest)) throw new Stall(rule, stuckRequest.why)
   }
 
   #checkEachOperation(phase: RecoveryPhase): Violation | null {

@@ -19,12 +19,12 @@ export default p.define({ roles: { n1: server },  })
 `
 const load = (source: string) => loadSimulatedMode('./p.ts', folderWith({ 'p.ts': source }))
 
-it('blames a step of the client that waits', async () => {
+it('names a step of the client that waits', async () => {
   const mode = await load(QUOTA)
   const { schedule } = scheduleOfSeed({ mode, seed: 5 })
   const explanation = runAtOnce(explainStall({ mode, schedule }, Number.POSITIVE_INFINITY))
   expect(explanation?.waits).toEqual([expect.stringMatching(/^c1: put/)])
-  expect(explanation?.cause).toMatch(/^step \d+ \([^)]*c1.*another client \(c2/)
+  expect(explanation?.cause).toMatch(/step \d+ \([^)]*c1.*another client \(c2/)
 })
 
 it('demands only that a new client is served, with oldClients: false', async () => {

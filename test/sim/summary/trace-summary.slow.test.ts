@@ -167,6 +167,14 @@ describe('a summary', () => {
     expect(findConflict(failing)?.states).toEqual([{ process: 'n1', changes: [{ path: 'memory.last', before: null, after: 'bad' }] }])
   })
 
+  it('gives a timer within another step an entry of its own, with its line of source', async () => {
+    const role = `p.role({ memory: { count: 0, hasExpired: false } }, {
+      request(me, op) { if (me.memory.count++ === 0) me.after('expire', 0.15); me.ok(op, null) },
+      timers: { expire(me) { me.memory.hasExpired = true } } })`
+    const { lines } = checkedSummary(await oneNode(role, 'always: { fresh: (w) => !w.all(node)[0].memory.hasExpired }', ['v1', 'v2']))
+    expect(lines.join('\n')).toMatch(/^\* 4 .*timer expire[^*]*hasExpired: false → true +one\.js:5$/m)
+  })
+
   it('keeps a change under the timer that made it', async () => {
     const role = `p.role({ memory: { count: 0, hasExpired: false } }, {
       request(me, op) { if (me.memory.count++ === 0) me.after('expire', 0.15); me.ok(op, null) },

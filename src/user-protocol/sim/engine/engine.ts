@@ -96,6 +96,15 @@ export class Engine implements TurnHost {
       case 'restart':
         this.#give(process, this.#boot(process), choice)
         break
+      case 'give-up':
+        process.giveUpUs = process.clock.localUs(this.cluster.nowUs)
+        updateDeadline(process)
+        this.#give(process, null, choice)
+        break
+      case 'keep-waiting':
+        process.giveUpUs = NEVER
+        updateDeadline(process)
+        break
       case 'kill':
       case 'power-cut':
         // The engine has no bytes, so it takes a write for complete if any of them survive.

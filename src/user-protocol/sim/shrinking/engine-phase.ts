@@ -9,8 +9,6 @@ import { operationOf } from '../../interned/state.ts'
 import { toOperationResult } from '../../operations.ts'
 import { isClientId } from '../../resolved-definition.ts'
 import type { Engine } from '../engine/engine.ts'
-import { copyProcess } from '../engine/snapshots.ts'
-import { updateDeadline } from '../engine/turn.ts'
 import { type EngineChoice, type HistoryMark, NEVER, type Packet, type Process, toArray } from '../engine/types.ts'
 import type { OperationsInFlight } from '../final-operations.ts'
 import type { FinalPhase } from '../final-requests.ts'
@@ -87,13 +85,13 @@ export class EnginePhase implements FinalPhase, OperationsInFlight {
   }
 
   giveUp(client: Id): void {
-    this.#setDeadline(client, this.#process(client).clock.localUs(this.nowUs))
+    this.#apply({ does: 'give-up', node: client, atUs: this.nowUs })
   }
 
   removeDeadlines(): Op[] {
     const operations = this.#engine.cluster.processes.flatMap(({ state }) => operationOf(state) ?? [])
     const unpinned = operations.filter(({ via }) => via === undefined)
-    for (const { client } of unpinned) this.#setDeadline(client, NEVER)
+    for (const { client } of unpinned) this.#apply({ does: 'keep-waiting', node: client, atUs: this.nowUs })
     return unpinned
   }
 
@@ -156,13 +154,6 @@ export class EnginePhase implements FinalPhase, OperationsInFlight {
   #apply(choice: EngineChoice): void {
     this.#cluster.apply(choice)
     this.#packets.push(...this.#engine.turns.sent)
-  }
-
-  #setDeadline(client: Id, localUs: number): void {
-    const process = copyProcess(this.#process(client))
-    process.giveUpUs = localUs
-    updateDeadline(process)
-    this.#engine.cluster.processes[process.index] = process
   }
 
   #updateWorkload(): void {

@@ -8,11 +8,17 @@ import { MessageIndex, type NamedMessage } from '../../../sim/schedule/message-i
 import { typeInSchedule } from '../../../sim/schedule/message-log.ts'
 import { type Choice, processOf } from '../../../sim/schedule/schedule.ts'
 import { STEP_US } from '../../../sim/schedule/schedule-run.ts'
+import { type ServerStates, toServerState } from '../../../sim/schedule/stepped-run.ts'
 import type { TrialRun } from '../../../sim/shrinking/shrink-engine.ts'
+import type { Json } from '../../../util/exact-json.ts'
+import { DISK, MEMORY } from '../../interned/state.ts'
+import { plainOf } from '../../interned/values.ts'
 import { ProtocolMistake } from '../../protocol-errors.ts'
+import { isClientId } from '../../resolved-definition.ts'
+import { timerName } from '../../step-text.ts'
 import { diskViewOf } from '../engine/disk-view.ts'
 import type { Engine } from '../engine/engine.ts'
-import type { Packet } from '../engine/types.ts'
+import type { Packet, Process } from '../engine/types.ts'
 import { recover } from './recovery.ts'
 import type { TrialCluster } from './trial-cluster.ts'
 
@@ -62,6 +68,11 @@ export class EngineRun implements TrialRun {
     return this.#engine.cluster.violated !== null || this.#hasRecovered || this.needsSimulator
   }
 
+  serverStates(): ServerStates {
+    const servers = this.#engine.setup.ids.filter((id) => !isClientId(id))
+    return new Map(servers.map((id) => [id, stateOf(this.#engine.process(this.#engine.indexOf(id)))]))
+  }
+
   canMake(choice: Choice): boolean {
     if (this.#isOver) return false
     if (choice.does === 'deliver') return this.world.process(choice.to)?.state === 'up' && this.messages.find(choice) !== undefined
@@ -71,6 +82,9 @@ export class EngineRun implements TrialRun {
     switch (choice.does) {
       case 'invoke':
         return process.state === 'up' && !process.isBusy
+      case 'give-up':
+      case 'keep-waiting':
+        return process.isBusy
       case 'timer':
         return process.hasInput || Number.isFinite(process.deadlineUs)
       case 'sync':
@@ -142,6 +156,14 @@ export class EngineRun implements TrialRun {
       this.messages.append({ from, to, type, nth, message: input.content.plain as Message, sentIn, sentUs, deliveries: 0, packet })
     }
   }
+}
+
+function stateOf({ state, isUp, timers }: Readonly<Process>): Json {
+  const shown = { disk: plainOf(state.items[DISK]), ...(isUp && { memory: plainOf(state.items[MEMORY]) }) }
+  return toServerState(
+    shown,
+    timers.map(({ input }) => timerName(input.name)),
+  )
 }
 
 /** Returns the messages of a step in the simulator's order, where those to one receiver share a datagram. */

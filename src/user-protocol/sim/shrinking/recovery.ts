@@ -1,5 +1,6 @@
 /** The recovery phase on the fast engine. It makes the simulator's final operations, so that the same rule fails, but it waits less. */
 import type { LastingFaults } from '../../../sim/liveness/lasting-faults.ts'
+import { givesUpAtRecovery } from '../../../sim/runner/scenario.ts'
 import { TRAILING_LOAD_US } from '../../../sim/runner/sim-run.ts'
 import type { Packet } from '../engine/types.ts'
 import { FinalOperations } from '../final-operations.ts'
@@ -14,18 +15,21 @@ export function recover(cluster: TrialCluster, inFlight: readonly Packet[], last
   const phase = new EnginePhase(cluster, inFlight)
   const final = new FinalOperations(engine.setup.program, phase.workload, phase, scenario, fixedLimits(waitUs))
   const isIdleFirst = scenario.idleRecovery !== undefined
-  if (isIdleFirst) for (const id of phase.oldClients) if (phase.isBusy(id)) phase.giveUp(id)
+  const { stuckRequest } = scenario
+  for (const id of cluster.engine.setup.ids) if (givesUpAtRecovery(scenario, id) && phase.isBusy(id)) phase.giveUp(id)
   final.onFaultsEnd()
   phase.endFaults(lasting)
   phase.advance(TRAILING_LOAD_US)
-  const lacksProgress = lasting !== null && final.checkProgress(phase, lasting) !== null
+  if (stuckRequest?.rule === 'progress') return lasting !== null && final.staysStuck(phase, stuckRequest) ? stuckRequest.rule : null
+  const lacksProgress = lasting !== null && scenario.idleRecovery !== 'only' && final.checkProgress(phase, lasting) !== null
   if (lasting !== null) phase.endFaults(null)
+  if (stuckRequest !== undefined) return final.staysStuck(phase, stuckRequest) ? stuckRequest.rule : null
   const unmetWhenIdle = isIdleFirst ? awaitEndRules(cluster, phase, waitUs) : undefined
-  // Only a schedule that breaks a rule of the end has `idleRecovery`, so the other rules need not be judged.
-  if (unmetWhenIdle === null || scenario.idleRecovery === 'only') return unmetWhenIdle ?? null
+  if (scenario.idleRecovery === 'only') return unmetWhenIdle ?? null
   const isStalled = scenario.clients.length > 0 && final.check(phase) !== null
   const hasSucceeded = phase.workload.entries.some(({ outcome }) => outcome === 'ok')
-  const unmet = isStalled && hasSucceeded ? rules.brokenGuarantee('liveness') : awaitEndRules(cluster, phase, waitUs)
+  const awaitEndRulesAgain = (): string | null => (unmetWhenIdle === null ? null : awaitEndRules(cluster, phase, waitUs))
+  const unmet = isStalled && hasSucceeded ? rules.brokenGuarantee('liveness') : awaitEndRulesAgain()
   if (unmet !== null) return unmet
   // The simulator confirms each candidate, so the control runs for a refusal are left to it.
   if (isStalled || (scenario.clients.length > 0 && final.checkEach(phase, () => false) !== null)) return 'recovers'

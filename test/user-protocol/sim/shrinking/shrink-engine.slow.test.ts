@@ -65,7 +65,8 @@ async function shrink(rules: Partial<Definition>, schedule: Schedule, engineOf?:
 test.each<[string, Partial<Definition>, Schedule, string, number]>([
   ['an invariant', INVARIANT, PUTS, 'few', 4],
   ['a rule of the whole history', HISTORY, PUTS, 'few', 6],
-  ['a stall', {}, { ...PUTS, choices: [...PUTS.choices, { does: 'recover' }] }, 'recovers', 5],
+  // The steps of a stall include the timer that ends the pause, since the stuck state has none.
+  ['a stall', {}, { ...PUTS, choices: [...PUTS.choices, { does: 'recover' }] }, 'recovers', 6],
 ])('the engine runs most candidates for %s', async (_, rules, schedule, rule, steps) => {
   const result = await shrink(rules, schedule)
   expect(result.rule).toBe(rule)

@@ -1,0 +1,44 @@
+/** A property of every example protocol and every kind of seed: the recorded choices send the seed's messages, at the same times. */
+import { readdirSync, readFileSync } from 'node:fs'
+import fc from 'fast-check'
+import { describe, expect, it } from 'vitest'
+import { loadSimulatedMode } from '../../../src/modes/load-simulation.ts'
+import { replayOfSeed } from './recorded-runs.ts'
+
+/** The kinds of seed recur with this period, so a seed is drawn as a multiple of it and a remainder. */
+const PERIOD = 120
+const KINDS = {
+  plain: 1,
+  'long faults': 3,
+  'a directed scenario': 5,
+  'equal clocks': 7,
+  'stale messages': 8,
+  'timed faults': 11,
+  'equal clocks and long faults': 27,
+}
+
+const files = ['examples', 'exercises'].flatMap((folder) => readdirSync(folder, { recursive: true }).map((name) => `${folder}/${name}`))
+const isProtocol = (file: string) => /\.[jt]s$/.test(file) && /^export default (p|protocol\b.*)\.define\(/m.test(readFileSync(file, 'utf8'))
+/** The examples of libraries need packages that a checkout lacks. */
+const PROTOCOLS = files.filter((file) => isProtocol(file) && !file.includes('/libraries/')).sort()
+
+it('finds the example protocols', () => {
+  expect(PROTOCOLS).toEqual(expect.arrayContaining(['examples/chain.ts', 'examples/gossip/object-role.ts', 'exercises/raft/solution.ts']))
+})
+
+async function check(file: string, numRuns: number): Promise<void> {
+  const mode = await loadSimulatedMode(`./${file}`)
+  const property = fc.property(fc.nat(1_000_000), (multiple) => {
+    for (const remainder of Object.values(KINDS)) {
+      const seed = multiple * PERIOD + remainder
+      const { skipped, difference } = replayOfSeed(mode, seed)
+      expect({ seed, skipped, difference }).toEqual({ seed, skipped: 0, difference: null })
+    }
+  })
+  fc.assert(property, { numRuns, endOnFailure: true })
+}
+
+describe.each(PROTOCOLS)('%s', (file) => {
+  it('replays a seed of each kind', () => check(file, 1))
+  it('replays many seeds of each kind', { tags: 'deep' }, () => check(file, 5))
+})
