@@ -85,6 +85,8 @@ export interface RoundChoices {
 export const ROUND_LIMITS = { minRate: 5, maxClients: 64, maxKeys: 10_000, minLengthMs: 2_000, maxLengthMs: 600_000 } as const
 export const FAILOVER_TIME_MS = { min: 100, max: 600_000 } as const
 export const MAX_EXTRA_FAULT_MS = 1_800_000
+/** After a held fault, a user's protocol gets this many of its lengths more to recover, as in the simulator. A back-off may have grown that far. */
+export const BACK_OFFS = 2
 
 /** Returns null unless a round can have this rate. A bare number counts per second. */
 export function parseRoundRate(text: string): number | null {
@@ -139,6 +141,8 @@ export interface ChaosProfile {
   readonly beforeCrash?: readonly string[]
   /** Set if the lab knows nothing of the system's timeouts. It then measures the failover time, unless that is among the choices. */
   readonly needsFailoverTime?: boolean
+  /** Set for a user's protocol. The simulator finds its timers, and its rounds end with a fault that outlasts them. */
+  readonly isUserProtocol?: boolean
   /** The system's own choices for its rounds, which flags replace. */
   readonly choices?: RoundChoices | undefined
 }

@@ -51,6 +51,8 @@ export interface LabNote extends Omit<LabWarning, 'code'> {
     | 'rule-broken'
     | 'alarming-log'
     | 'unmasked-file'
+    | 'timer-not-outlasted'
+    | 'unseen-timeouts'
 }
 
 /** What the pass of a check leaves open. Like a note, it never changes a verdict. */

@@ -27,5 +27,6 @@ export function chaosProfileOf(program: Program, nodes: number): ChaosProfile {
     liars: faults.liars === undefined ? 0 : callExplained('in faults.liars', faults.liars, nodes),
     neededSettings: Object.fromEntries(Object.entries(faults.settings ?? {}).map(([name, value]) => [name, String(value)])),
     longestFaultMs: faults.longestMs,
+    isUserProtocol: program.file !== undefined,
   }
 }

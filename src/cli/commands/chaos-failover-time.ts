@@ -29,8 +29,7 @@ export async function failoverTimeFor(
   spec: RoundSpec,
   flags: ChaosFlags,
 ): Promise<number | undefined | 'interrupted'> {
-  const output = context[flags.json === '-' || flags.junit === '-' ? 'stderr' : 'stdout']
-  const print: Print = (...lines) => printLines(output, fitToTerminal(context, lines))
+  const print = printerOf(context, flags)
   const given = roundAsGiven(spec)
   if (lacksLongFaults(given)) print('None of the chosen kinds of fault can outlast the failover time, so a round can fail, but not pass.')
   const mustMeasure = given.limits.profile.needsFailoverTime === true && given.holdMs === undefined
@@ -46,6 +45,12 @@ export async function failoverTimeFor(
   if (!knowsLeaders(round.mode) && (round.holdMs ?? 0) * round.nodes > LONG_TURNS_MS)
     print('Without a leader probe, the long faults of one round may miss the leader. Each round takes other nodes.')
   return measuredMs ?? flags.failoverTime
+}
+
+/** When a report goes to standard output, these lines go to standard error. */
+export function printerOf(context: CliContext, { json, junit }: ChaosFlags): Print {
+  const output = context[json === '-' || junit === '-' ? 'stderr' : 'stdout']
+  return (...lines) => printLines(output, fitToTerminal(context, lines))
 }
 
 /** Returns the options of a cluster on which `chaos` finds something out before its labs. */

@@ -6,6 +6,8 @@ import { DEFAULT_ROUNDS } from '../../lab/chaos-rounds/default-rounds.ts'
 import { extraFaultMsOf, followedBy, hunt, mayGoOn } from '../../lab/chaos-rounds/hunt.ts'
 import { type RoundSpec, roundAsGiven } from '../../lab/chaos-rounds/round.ts'
 import { writeRounds } from '../../lab/chaos-rounds/round-files.ts'
+import { timeoutFaultMs } from '../../lab/chaos-rounds/timeout-fault-length.ts'
+import { withTimeoutNotes } from '../../lab/chaos-rounds/timeout-note.ts'
 import type { SettingChange } from '../../lab/language/command-ast.ts'
 import { whyUnknownCheck } from '../../lab/language/lab-file/added-checks.ts'
 import { optionsFromSettings } from '../../lab/run/options-from-settings.ts'
@@ -25,6 +27,7 @@ import { type ChaosFlags, ROUND_FLAGS } from '../flags/chaos-flags.ts'
 import { readAssignment } from '../flags/configuration-flags.ts'
 import { modeFromFlag } from '../flags/mode-flag.ts'
 import { failoverTimeFor } from './chaos-failover-time.ts'
+import { protocolTimeoutsFor } from './chaos-protocol-timeouts.ts'
 import type { ShortLabBudget, ShortLabs } from './chaos-short-labs.ts'
 import { type RunCommandOptions, runCommand } from './run.ts'
 
@@ -56,9 +59,13 @@ export async function chaosCommand(context: CliContext, flags: ChaosFlags): Prom
   // That command also leaves out the short labs.
   const hasActions = (mode.faults?.actions ?? []).length > 0
   const roundFlags = { ...flags, ...(failoverTime !== undefined && { failoverTime }), shortLabs: hasActions ? 0 : undefined }
+  const timeouts = length === 0 ? null : await protocolTimeoutsFor(context, spec, flags)
+  const isHunt = flags.for !== undefined
   const flagsOfRound = (one: number): ChaosFlags => {
-    if (flags.for === undefined || flags.extraFault !== undefined) return roundFlags
-    return { ...roundFlags, extraFault: extraFaultMsOf(roundAsGiven({ ...spec, choices: choicesOf(roundFlags) }), one - first) }
+    if (flags.extraFault !== undefined || (timeouts === null && !isHunt)) return roundFlags
+    const round = roundAsGiven({ ...spec, choices: choicesOf(roundFlags) })
+    const place = { index: one - first, hasTime: isHunt || flags.simulated === true }
+    return { ...roundFlags, extraFault: timeouts === null ? extraFaultMsOf(round, place.index) : timeoutFaultMs(round, timeouts, place) }
   }
   let written = 0
   const writeBatch = (): string[] => {
@@ -81,6 +88,7 @@ export async function chaosCommand(context: CliContext, flags: ChaosFlags): Prom
     if (mayGoOn(run.suites, stopsAtViolation)) run = followedBy(run, await player.play(files))
     const isOver = (): boolean => player.signal.aborted || performance.now() >= endMs
     if (flags.for !== undefined) run = await hunt(run, { isOver, playNext, stopsAtViolation })
+    if (timeouts !== null) run = withTimeoutNotes(run, roundAsGiven(spec), timeouts)
     return shortLabs?.withCoverage(run) ?? run
   }
   const runSearch: RunCommandOptions['firstSuite'] = async (output, signal) => {

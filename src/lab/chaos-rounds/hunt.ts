@@ -16,11 +16,15 @@ export const MAX_OTHER_ROUNDS = 100
 /** One round in `period` has a fault of `factor` times the long ones. Its least length outlasts the 75 s of Erlang's failure detector. */
 const EXTRA_FAULT = { period: 3, factor: 3, leastMs: 100_000 }
 
-/** Returns the length of the extra fault of a hunt's round, counted from 0. Only a service has timeouts that the lab does not know. */
+/** Returns the length of the extra fault of a hunt's round, counted from 0. It is for the timeouts of a service, which the lab does not know. */
 export function extraFaultMsOf({ holdMs, limits }: Round, index: number): number | undefined {
-  const { period, factor, leastMs } = EXTRA_FAULT
-  if (holdMs === undefined || limits.profile.needsFailoverTime !== true || (index + 1) % period !== 0) return undefined
+  const { factor, leastMs } = EXTRA_FAULT
+  if (holdMs === undefined || limits.profile.needsFailoverTime !== true || !hasLongestFault(index)) return undefined
   return Math.min(MAX_EXTRA_FAULT_MS, Math.max(leastMs, factor * holdMs))
+}
+
+export function hasLongestFault(index: number): boolean {
+  return (index + 1) % EXTRA_FAULT.period === 0
 }
 
 export interface HuntOptions {

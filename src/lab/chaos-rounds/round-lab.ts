@@ -2,6 +2,7 @@
 
 import { stringify } from 'yaml'
 import type { Settings } from '../../protocol/mode.ts'
+import type { ChaosProfile } from '../../protocol/mode-chaos.ts'
 import { type Random, seededRandom } from '../../protocol/random.ts'
 import { attempt } from '../../util/attempt.ts'
 import type { SettingChange } from '../language/command-ast.ts'
@@ -14,7 +15,7 @@ import { hasExternalNodes, hasLoad, type Round, type RoundSpec, roundOf } from '
 import { crashPart, damagePart, firstPart, inTurnPart, secondPart } from './round-parts.ts'
 import { actionRecoveryCommands, actionRecoverySeconds, recoverySeconds } from './round-recovery.ts'
 import { commandsWithoutLoad } from './round-without-load.ts'
-import { extraFaultPart, longFaultParts, missingLongFaultPart, slowEpisodesPart, timedSeconds } from './timed-parts.ts'
+import { extraFaultPart, longFaultParts, missingLongFaultPart, slowEpisodesPart, timedSeconds, timeoutFaultPart } from './timed-parts.ts'
 
 const PARTS = [
   firstPart,
@@ -29,6 +30,7 @@ const PARTS = [
   // A node with damaged files need not do what it did before.
   actionRecoveryCommands,
   damagePart,
+  timeoutFaultPart,
   missingLongFaultPart,
 ]
 /** A lab's time limit, in lengths of its first part. */
@@ -86,15 +88,27 @@ export function plannedRoundMs(spec: RoundSpec): number {
 }
 
 /** Adds a draw of the mode's harmless settings. It leaves out one that touches the user's settings or preset, or conflicts with them. */
-function withVariations({ mode, settings: fixed }: RoundSpec, random: Random): readonly SettingChange[] {
-  const { settings, nodes } = optionsFromSettings(mode, fixed)
-  const taken = [...fixed.map(({ name }) => name), ...Object.keys(mode.presets[settings.preset ?? ''] ?? {})]
+function withVariations(spec: RoundSpec, random: Random): readonly SettingChange[] {
+  const { mode } = spec
+  const { profile, taken } = givenSetup(spec)
   const add = (chosen: readonly SettingChange[], variation: Settings): readonly SettingChange[] => {
     const varied = [...chosen, ...Object.entries(variation).map(([name, value]) => ({ name, value }))]
     const isFree = Object.keys(variation).every((name) => !taken.includes(name))
     return isFree && attempt(() => optionsFromSettings(mode, varied)) !== undefined ? varied : chosen
   }
-  const { neededSettings = {}, variations = [] } = mode.chaos?.(settings, nodes) ?? {}
-  const needed = Object.entries(neededSettings).flatMap(([name, value]) => (taken.includes(name) ? [] : { name, value }))
-  return variations.map((choices) => random.pick(choices)).reduce(add, [...fixed, ...needed])
+  return (profile.variations ?? []).map((choices) => random.pick(choices)).reduce(add, withNeededSettings(spec))
+}
+
+/** Returns the user's settings, and those that the system needs unless the user has given others. */
+export function withNeededSettings(spec: RoundSpec): readonly SettingChange[] {
+  const { profile, taken } = givenSetup(spec)
+  const needed = Object.entries(profile.neededSettings ?? {}).flatMap(([name, value]) => (taken.includes(name) ? [] : { name, value }))
+  return [...spec.settings, ...needed]
+}
+
+/** `taken` are the names of the settings that the user has given, also through a preset. */
+function givenSetup({ mode, settings: fixed }: RoundSpec): { readonly profile: ChaosProfile; readonly taken: readonly string[] } {
+  const { settings, nodes } = optionsFromSettings(mode, fixed)
+  const taken = [...fixed.map(({ name }) => name), ...Object.keys(mode.presets[settings.preset ?? ''] ?? {})]
+  return { profile: mode.chaos?.(settings, nodes) ?? {}, taken }
 }

@@ -37,6 +37,8 @@ const MS_PER_QUIET_KEYS = 4_000
 const MAX_LONG_POSITIONS = 10
 /** A client of a node that does not answer gives up at most this often during a long fault, which bounds the writes of unknown outcome. */
 const MAX_TIMEOUTS_PER_FAULT = 20
+/** As many as the first part sends. */
+const TIMEOUT_FAULT_REQUESTS = 1200
 
 const SHORT_LAB_TIMEOUT_MS = 2_500
 
@@ -122,6 +124,14 @@ export const LATE_LOADS = { slowEpisodes: 3, extraFault: 4, actions: 5, members:
 /** Returns such a load for faults of `ms`. The parts differ in length, so each has room for the most keys. */
 export function lateLoad(round: Round, turn: number, ms: number): string {
   return longFaultLoad(round, ms, turn, Number.POSITIVE_INFINITY)
+}
+
+/** Returns the load during the extra fault of a user's protocol. A longer fault gets a lower rate, since such code may copy all its data in each step. */
+export function timeoutFaultLoad(round: Round, ms: number): string {
+  const rate = Math.max(ROUND_LIMITS.minRate, Math.min(USUAL_RATE, Math.ceil((TIMEOUT_FAULT_REQUESTS * 1000) / ms)))
+  const timeout = Math.max(1, ms / MAX_TIMEOUTS_PER_FAULT / round.limits.failoverMs)
+  const position = LONG_FAULTS + LATE_LOADS.extraFault * (round.choices.keys === undefined ? MAX_LONG_POSITIONS : 1)
+  return loadCommand(round, { keys: KEYS.quiet, position, mix: laterMix(round, MIXES.first), rate, timeout })
 }
 
 /** Returns a late load on so few keys that one which an action moves is written during the move. */

@@ -5,7 +5,7 @@ import type { Round } from './round.ts'
 import { firstFaultCommand, secondFaultCommands } from './round-faults.ts'
 import { crashKinds, SECOND_PART_SHARE, strikeCommands, turnCommands } from './round-parts.ts'
 import { actionRecoveryCommands, labSubject } from './round-recovery.ts'
-import { longFaults, missingLongFaultPart } from './timed-parts.ts'
+import { longFaults, missingLongFaultPart, timeoutFaultPart } from './timed-parts.ts'
 
 /** No request shows when the system has formed or recovered, so it gets this many failovers for that. */
 const SETTLING_FAILOVERS = 2
@@ -13,6 +13,7 @@ const SETTLING_FAILOVERS = 2
 export function commandsWithoutLoad(round: Round): string[] {
   const { holdMs = 0 } = round
   const settle = `wait ${formatDuration(SETTLING_FAILOVERS * round.limits.failoverMs)}`
+  const timeoutFault = timeoutFaultPart(round)
   return [
     settle,
     firstFaultCommand(round),
@@ -36,6 +37,7 @@ export function commandsWithoutLoad(round: Round): string[] {
       settle,
     ]),
     ...actionRecoveryCommands(round),
+    ...(timeoutFault.length === 0 ? [] : [...timeoutFault, settle]),
     ...missingLongFaultPart(round),
   ]
 }

@@ -18,7 +18,7 @@ const MIN_FAILOVERS = 6
 const HELD_FAILOVERS = 2
 /** After even a quick failover, the clients need this time to find the new leader and write there. */
 const AFTER_FAILOVER_MS = 2000
-const LOAD_CHOICES = ['rate', 'clients', 'keys', 'extraFaultMs'] as const
+const LOAD_CHOICES = ['rate', 'clients', 'keys'] as const
 
 export interface RoundSpec {
   readonly mode: Mode
@@ -74,11 +74,12 @@ export function roundOf(
   if (faults?.every(isBackground)) throw new UsageError(`the faults ${faults.join(', ')} only accompany another. Add one, such as kill`)
   const whyNoLoad = mode.data?.unsupported?.load
   const ofLoad = LOAD_CHOICES.find((name) => given?.[name] !== undefined)
-  if (whyNoLoad !== undefined && ofLoad !== undefined)
-    throw new UsageError(`${whyNoLoad}. Leave out --${ofLoad === 'extraFaultMs' ? 'extra-fault' : ofLoad}`)
+  if (whyNoLoad !== undefined && ofLoad !== undefined) throw new UsageError(`${whyNoLoad}. Leave out --${ofLoad}`)
+  if (whyNoLoad !== undefined && extraFaultMs > 0 && ofSystem.profile.isUserProtocol !== true)
+    throw new UsageError(`${whyNoLoad}. Leave out --extra-fault`)
   if (choices.keys !== undefined && mode.load?.hasOwnWorkload === true)
     throw new UsageError(`the number of keys cannot be chosen: the workload of ${mode.name} chooses the requests`)
-  const holdMs = failoverMs === undefined ? undefined : Math.ceil(HELD_FAILOVERS * failoverMs) + AFTER_FAILOVER_MS
+  const holdMs = failoverMs === undefined ? undefined : holdMsFor(failoverMs)
   const { longestFaultMs = Number.POSITIVE_INFINITY } = ofSystem.profile
   if (holdMs !== undefined && holdMs > longestFaultMs)
     throw new UsageError(
@@ -100,6 +101,11 @@ export function roundOf(
     holdMs,
     actions,
   }
+}
+
+/** Returns how long a fault must last to outlast this timeout, and to let the clients show its effect. */
+export function holdMsFor(timeoutMs: number): number {
+  return Math.ceil(HELD_FAILOVERS * timeoutMs) + AFTER_FAILOVER_MS
 }
 
 /** Returns a round without the settings that its seed draws. */

@@ -1,10 +1,10 @@
-/** The parts of a round whose faults follow the failover time. The others follow the timeouts that the mode states, or a guess. */
-import { DRAWN_KINDS, type FaultKind, HELD_KINDS } from '../../protocol/mode-chaos.ts'
+/** The parts of a round whose faults follow the failover time or a protocol's timers. The others follow the mode's timeouts, or a guess. */
+import { BACK_OFFS, DRAWN_KINDS, type FaultKind, HELD_KINDS } from '../../protocol/mode-chaos.ts'
 import { formatDuration } from '../../util/units.ts'
-import { allows, chaosStart, knowsLeaders, type Round } from './round.ts'
-import { LATE_LOADS, lateLoad, longFaultLoad } from './round-load.ts'
+import { allows, chaosStart, hasLoad, knowsLeaders, type Round } from './round.ts'
+import { LATE_LOADS, lateLoad, longFaultLoad, timeoutFaultLoad } from './round-load.ts'
 import { changeOfLoad, changeToPatientLoad, SECOND_PART_SHARE, turnCommands, untilServed, writeBack } from './round-parts.ts'
-import { labSubject, recoveryCommands } from './round-recovery.ts'
+import { labSubject, RECOVERY_SECONDS, recoveryCommands } from './round-recovery.ts'
 
 /** Where the lab cannot aim at a leader, further nodes get a long fault as long as all these faults together take no more than this. */
 export const LONG_TURNS_MS = 180_000
@@ -15,6 +15,8 @@ const USUAL_LONG_KINDS: readonly FaultKind[] = ['partition', 'sleep', 'kill']
 const COVERED_SLOWNESS = 2
 /** A round keeps its history in memory. */
 const MAX_SLOW_SECONDS = 1800
+/** The longest that `timeoutFaultPart` can take, in lengths of its fault: the gap, the fault, three waits for clients, and the checks. */
+const MAX_TIMEOUT_PART_FAULTS = 2 + 6 * BACK_OFFS
 
 interface LongFault {
   readonly kind: FaultKind
@@ -34,11 +36,35 @@ export function longFaultParts(round: Round): string[] {
 export function extraFaultPart(round: Round): string[] {
   const { extraFaultMs } = round.choices
   const faults = longFaults(round)
-  if (extraFaultMs === undefined || faults.length === 0) return []
+  if (extraFaultMs === undefined || faults.length === 0 || round.limits.profile.isUserProtocol === true) return []
   return [
     '# This fault is for a timeout that is much longer than a failover.',
     ...changeOfLoad(round, () => lateLoad(round, LATE_LOADS.extraFault, extraFaultMs)),
     ...heldFault(round, { ...round.random.pick(faults), turns: 1 }, extraFaultMs),
+  ]
+}
+
+/**
+ * The extra fault of a user's protocol comes last, so that a seed keeps its other parts. It demands no service before it strikes, since a
+ * protocol need not promise any.
+ */
+export function timeoutFaultPart(round: Round): string[] {
+  const { choices, limits, mode, seed } = round
+  const ms = choices.extraFaultMs
+  const kinds = heldKinds(round)
+  if (ms === undefined || kinds.length === 0 || limits.profile.isUserProtocol !== true) return []
+  // Only a partition lets the victim go on serving, so every second round has one.
+  const inTurn = kinds.length > 1 && kinds[0] === 'partition' ? kinds.slice(1).flatMap((kind) => ['partition', kind]) : kinds
+  const { longestFaultMs = Number.POSITIVE_INFINITY, mustAnswer } = limits.profile
+  // Together with a fault just before it, this one would act as a fault that the protocol does not allow.
+  const needsGap = ms + round.seconds * 1000 > longestFaultMs
+  const recoveryMs = Math.max(RECOVERY_SECONDS * 1000, mustAnswer?.withinMs ?? 0) + BACK_OFFS * ms
+  return [
+    "# This fault is for the protocol's timeouts.",
+    ...(hasLoad(mode) ? changeOfLoad(round, () => timeoutFaultLoad(round, ms)) : []),
+    ...(needsGap ? [`wait ${formatDuration(ms)}`] : []),
+    ...turnCommands(round, `kinds=${inTurn[Math.abs(seed) % inTurn.length]} hold=${formatDuration(ms)}`, 1, ms),
+    ...(hasLoad(mode) ? recoveryCommands(round, Math.ceil(recoveryMs / 1000)) : []),
   ]
 }
 
@@ -78,21 +104,27 @@ function slowEpisodesSeconds(round: Round): number {
   return Math.min(MAX_SLOW_SECONDS, Math.ceil(SECOND_PART_SHARE * round.seconds * slowness))
 }
 
-/** Returns how long the faults of all these parts last. */
+/** Returns the time that a round's limit must allow for these parts. */
 export function timedSeconds(round: Round): number {
   const turns = longFaults(round).reduce((sum, fault) => sum + fault.turns, 0)
-  return Math.ceil((turns * (round.holdMs ?? 0) + (round.choices.extraFaultMs ?? 0)) / 1000) + slowEpisodesSeconds(round)
+  const extraMs = (round.choices.extraFaultMs ?? 0) * (round.limits.profile.isUserProtocol === true ? MAX_TIMEOUT_PART_FAULTS : 1)
+  return Math.ceil((turns * (round.holdMs ?? 0) + extraMs) / 1000) + slowEpisodesSeconds(round)
 }
 
-/** Returns a partition, a pause and a crash, or else one other kind that the round allows. A single node has no failover. */
+/** Returns a partition, a pause and a crash, or else one other kind that the round allows. */
+export function heldKinds(round: Round): FaultKind[] {
+  const allowed = HELD_KINDS.filter((kind) => allows(round, kind))
+  const usual = allowed.filter((kind) => USUAL_LONG_KINDS.includes(kind))
+  return usual.length > 0 ? usual : allowed.slice(0, 1)
+}
+
+/** A single node has no failover. */
 export function longFaults(round: Round): LongFault[] {
   const { mode, nodes, limits, choices, holdMs = 0 } = round
-  const allowed = nodes === 1 ? [] : HELD_KINDS.filter((kind) => allows(round, kind))
-  const usual = allowed.filter((kind) => USUAL_LONG_KINDS.includes(kind))
   // The faults of `inTurnPart` outlast a failover that is no slower than the guess.
   const needsTurns = !knowsLeaders(mode) && (choices.failoverMs ?? 0) > limits.failoverMs
   const turns = needsTurns ? Math.max(1, Math.min(nodes, Math.floor(LONG_TURNS_MS / holdMs))) : 1
-  return (usual.length > 0 ? usual : allowed.slice(0, 1)).map((kind) => ({ kind, turns: kind === 'sleep' ? 1 : turns }))
+  return (nodes === 1 ? [] : heldKinds(round)).map((kind) => ({ kind, turns: kind === 'sleep' ? 1 : turns }))
 }
 
 /** Comes last, so that the other parts can still find a violation. No fault follows the mark, so the claim fails. */

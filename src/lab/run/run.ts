@@ -132,6 +132,8 @@ export class Run implements RunPort {
   readonly chaosOverrides = new Map<string, { readonly previous: number; readonly injected: number }>()
   /** Number of `chaos start` commands so far. It is part of the seed, so each start draws different faults. */
   chaosStarts = 0
+  /** The further time that the checks of liveness give a user's protocol after a fault with `hold=`. */
+  backOffMs = 0
   readonly timeline: RunTimeline
   /** Settings that `set` changed, newest last. */
   readonly changed: SettingChange[] = []

@@ -77,7 +77,7 @@ async function judgeSafety(run: Run, { safety, reads }: ModeCheck): Promise<Verd
 
 /** Polls until the judge agrees (`valid`) or the time is over (`invalid`). Under faults or load, a failure gives `unknown` instead. */
 async function awaitLiveness(run: Run, check: ModeCheck, judge: Judge): Promise<Verdict> {
-  const ms = (check.withinMs?.(run.settings, run.cluster.ids.length) ?? 0) * run.options.patience
+  const ms = (check.withinMs?.(run.settings, run.cluster.ids.length) ?? 0) * run.options.patience + run.backOffMs
   const endNs = run.clock.nowNs() + ms * 1e6
   for (;;) {
     const verdict = await judgeSample(run, judge)

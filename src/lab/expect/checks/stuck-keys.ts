@@ -20,7 +20,7 @@ export async function checkStuckKeys(run: Run): Promise<CheckResult[]> {
   const { mustAnswer } = run.mode.chaos?.(run.settings, run.cluster.ids.length) ?? {}
   const required = ALWAYS_SERVED.filter((f) => mustAnswer?.operations.includes(f))
   if (mustAnswer === undefined || required.length === 0) return []
-  const { withinMs = DEFAULT_WAIT_MS } = mustAnswer
+  const withinMs = (mustAnswer.withinMs ?? DEFAULT_WAIT_MS) + run.backOffMs
   const operations = pairOperations(run.history.settle()).filter(({ f, invoke }) => required.includes(f) && invoke.about === undefined)
   const latest = new Map(operations.map((operation) => [`${operation.f} ${operation.invoke.key}`, operation]))
   for (const [name, operation] of latest) {

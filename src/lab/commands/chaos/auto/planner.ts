@@ -1,7 +1,7 @@
 /** The planner of `chaos start faults=auto`. It alternates episodes of faults with calm periods. */
 
 import type { EndpointId } from '../../../../protocol/machine.ts'
-import { type AutoFaultOptions, type FaultKind, HELD_KINDS, type VictimChoice } from '../../../../protocol/mode-chaos.ts'
+import { type AutoFaultOptions, BACK_OFFS, type FaultKind, HELD_KINDS, type VictimChoice } from '../../../../protocol/mode-chaos.ts'
 import { type Random, seededRandom } from '../../../../protocol/random.ts'
 import type { Run } from '../../../run/run.ts'
 import type { ChaosRunner } from '../chaos-runner.ts'
@@ -65,6 +65,7 @@ async function playEpisodes(runner: ChaosRunner, seed: string, options: PlannerO
     const swarm = turn.swarm.map((kind) => (kind === 'powercut' && options.whyNoPowerCut !== null ? 'kill' : kind))
     const plan = planEpisode(run, limits, { ...turn, swarm }, random)
     const changes = options.holdMs === undefined ? aimAtAction(plan, actions, random) : heldFault(run, options.holdMs, count)
+    if (limits.profile.isUserProtocol === true) run.backOffMs = Math.max(run.backOffMs, BACK_OFFS * (options.holdMs ?? 0))
     await new Episode(runner, limits, { seed: `${seed}/${count}`, ...plan, ...changes }).play()
     // Two episodes in close succession would act as one fault that is too long.
     if (limits.profile.longestFaultMs !== undefined) await run.clock.delay(run.clock.nowMs() - beganMs, stopping)
