@@ -20,6 +20,6 @@ export async function protocolTimeoutsFor(context: CliContext, spec: RoundSpec, 
   if (flags.simulated === true || extraFaultMs === undefined || round.holdMs !== undefined) return timeouts
   const least = formatRoughDuration(plannedRoundMs({ ...spec, choices: { ...spec.choices, extraFaultMs } }) / 1000)
   const print = printerOf(context, flags)
-  print(`Each round ends with a fault of ${formatDuration(extraFaultMs)}, for the protocol's timeouts. A round takes about ${least}.`)
+  print(`Each round ends with a fault of ${formatDuration(extraFaultMs)}, for the protocol's timeouts. A round takes at least ${least}.`)
   return timeouts
 }

@@ -17,7 +17,12 @@ import type { ProtocolTimeouts } from './timeout-fault-length.ts'
 const SEEDS = [1, 2, 4, 5, 7, 8]
 const RUNS = 2
 
-export async function findTimeouts({ mode, nodes, settings, bug }: RunOptions): Promise<ProtocolTimeouts> {
+export async function findTimeouts({
+  mode,
+  nodes,
+  settings,
+  bug,
+}: Pick<RunOptions, 'mode' | 'nodes' | 'settings' | 'bug'>): Promise<ProtocolTimeouts> {
   const own = Object.entries(settings).filter(([name]) => mode.settings.some((spec) => spec.name === name))
   const simulated = await withSimulation(mode, { nodes, settings: Object.fromEntries(own) })
   const program = programOf(simulated)

@@ -45,7 +45,7 @@ function adviceFor(round: Round, { limitMs }: ProtocolTimeouts, wantedMs: number
   if (heldKinds(round).length === 0) return 'add partition, sleep or kill to --faults'
   if (limitMs === 0) return 'remove faults.long: false from the protocol'
   const allowedMs = allowedFaultMs(round)
-  const flag = `--extra-fault ${formatDuration(Math.min(MAX_EXTRA_FAULT_MS, Math.ceil(wantedMs / 1000) * 1000))}`
+  const flag = `--extra-fault ${formatDuration(Math.min(MAX_EXTRA_FAULT_MS, Math.round(wantedMs / 1000) * 1000))}`
   const isBounded = round.limits.profile.longestFaultMs !== undefined && wantedMs > allowedMs
   return `${isBounded ? 'raise faults.longestMs, and ' : ''}give a longer fault, such as ${flag}. With --simulated it takes less time`
 }
