@@ -33,6 +33,11 @@ export function grows({ before, after }: StateChange): boolean {
   return typeof before === 'number' && typeof after === 'number' && after > before
 }
 
+/** Whether the change only gives a number another value, as a count of ticks or of turns does. */
+export function isCount({ before = 0, after }: StateChange): boolean {
+  return typeof before === 'number' && typeof after === 'number'
+}
+
 function isNested(value: unknown): value is Record<string, Json> {
   return typeof value === 'object' && value !== null && !isOp(value)
 }

@@ -11,8 +11,8 @@ import { ScheduleRun } from '../schedule/schedule-run.ts'
 import type { ServerStates } from '../schedule/stepped-run.ts'
 import { overlap } from '../summary/values.ts'
 
-/** The moments at which a stuck run is sampled, as parts of its wait. Their gaps differ, so that no period of a timer fits all of them. */
-const SAMPLES = [0.5, 0.503, 0.511, 0.53, 0.571, 0.647, 0.769, 0.953]
+/** The moments at which the end of a stuck run is sampled, as parts of it. Their gaps differ, so that no period of a timer fits them all. */
+const SAMPLES = [0, 0.006, 0.022, 0.06, 0.142, 0.294, 0.538, 0.906]
 
 export interface RecoveryStates {
   readonly before: ServerStates
@@ -27,7 +27,7 @@ interface Control extends RecoveryStates {
 export class StuckState {
   readonly #stuck: ScheduleInMode
   /** The kinds of field that the endless retries change, such as the end of a lease or a count of tries. */
-  readonly #volatile: ReadonlySet<string>
+  readonly #volatile: Set<string>
   readonly #controls = new Map<string, Control>()
 
   /** The schedule must be stuck in its idle form. */
@@ -37,18 +37,35 @@ export class StuckState {
     this.#volatile = new Set(samples.slice(1).flatMap((states, at) => differences(samples[at] as ServerStates, states).map(kindOf)))
   }
 
+  /** Returns a test that the schedule itself passes. What its own recovery phase changes counts as volatile. */
+  static asReachedBy(stuck: ScheduleInMode): StuckState {
+    const state = new StuckState(stuck)
+    const { mode, bug, schedule } = stuck
+    const run = new ScheduleRun({ mode, bug, ...schedule })
+    run.apply(schedule.choices.slice(0, -1))
+    const before = run.serverStates()
+    run.apply(schedule.choices.slice(-1))
+    run.judge()
+    for (const field of state.#unreached({ before, after: run.serverStates() }, schedule.changes ?? {})) state.#volatile.add(kindOf(field))
+    return state
+  }
+
   /**
    * The recovery phase may change volatile fields. It may also do what it does in every run, such as the first election: it may give a
    * field that no step has changed the value that it gets in the control run.
    */
-  isReached({ before, after }: RecoveryStates, changes: ScenarioChanges): boolean {
-    const control = this.#controlOf(changes)
+  isReached(states: RecoveryStates, changes: ScenarioChanges): boolean {
     // An edit of the cluster can make a request fail by itself, as when it removes the node that the request names.
-    if (!control.recovers && this.#controlOf(this.#stuck.schedule.changes ?? {}).recovers) return false
+    if (!this.#controlOf(changes).recovers && this.#controlOf(this.#stuck.schedule.changes ?? {}).recovers) return false
+    return this.#unreached(states, changes).length === 0
+  }
+
+  #unreached({ before, after }: RecoveryStates, changes: ScenarioChanges): Field[] {
+    const control = this.#controlOf(changes)
     const lasting = differences(before, after).filter((field) => !this.#volatile.has(kindOf(field)))
-    if (lasting.length === 0 || !control.recovers) return lasting.length === 0
+    if (lasting.length === 0 || !control.recovers) return lasting
     const unusual = [...differences(control.before, before), ...differences(control.after, after)]
-    return !lasting.some((field) => unusual.some(({ process, path }) => process === field.process && overlap(path, field.path)))
+    return lasting.filter((field) => unusual.some(({ process, path }) => process === field.process && overlap(path, field.path)))
   }
 
   #controlOf(changes: ScenarioChanges): Control {
@@ -79,6 +96,7 @@ function kindOf({ process, path }: Field): string {
   return `${process} ${path}`.replaceAll(/\d+/g, '#')
 }
 
+/** Samples the second half of the wait, and at least all of its last request, since the requests become ever rarer. */
 function sampleWait({ mode, bug, schedule }: ScheduleInMode): ServerStates[] {
   const samples: ServerStates[] = []
   const timed = new ScheduleRun({ mode, bug, ...schedule })
@@ -87,7 +105,10 @@ function sampleWait({ mode, bug, schedule }: ScheduleInMode): ServerStates[] {
   const recovery = schedule.choices.at(-1) as Choice
   timed.apply([recovery])
   timed.judge()
-  const timesUs = SAMPLES.map((part) => startUs + part * (timed.nowUs - startUs))
+  const lastRequestUs = (timed.run.history.findLast(({ type }) => type === 'invoke')?.time ?? 0) / 1000
+  const halfUs = (startUs + timed.nowUs) / 2
+  const fromUs = lastRequestUs > startUs ? Math.min(lastRequestUs, halfUs) : halfUs
+  const timesUs = SAMPLES.map((part) => fromUs + part * (timed.nowUs - fromUs))
   let run: ScheduleRun | undefined
   const afterEvent = (): void => {
     if (run !== undefined && run.nowUs >= (timesUs[samples.length] ?? Number.POSITIVE_INFINITY)) samples.push(run.serverStates())
@@ -95,5 +116,5 @@ function sampleWait({ mode, bug, schedule }: ScheduleInMode): ServerStates[] {
   run = new ScheduleRun({ mode, bug, ...schedule, observer: { afterEvent } })
   run.apply(schedule.choices)
   run.judge()
-  return samples
+  return [...samples, run.serverStates()]
 }

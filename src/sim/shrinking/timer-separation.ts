@@ -2,7 +2,7 @@
  * Gives each timer that changes a state a step of its own. A due timer fires in any turn of its process, so the shortest schedule hides it
  * in the step of a message or of another timer, whose handler a reader then suspects.
  */
-import { grows } from '../../events/state-changes.ts'
+import { isCount } from '../../events/state-changes.ts'
 import type { ObservedCall } from '../../events/step-types.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import { DescribedRun } from '../schedule/described-run.ts'
@@ -58,7 +58,7 @@ function hiddenTimers(state: ShrinkState, start: Start): (HiddenTimer | null)[] 
   const described = new DescribedRun({ ...start, changes: state.current.changes, onHandler })
   for (const { choice } of state.steps) if (choice.does !== 'recover') described.step(choice)
   return described.steps.map(({ process: node, parts = [] }) => {
-    const part = parts.find(({ isNamed, cause, changes }) => isNamed !== true && names.has(cause) && !changes.every(grows))
+    const part = parts.find(({ isNamed, cause, changes }) => isNamed !== true && names.has(cause) && !changes.every(isCount))
     const name = names.get(part?.cause)
     return node === null || name === undefined ? null : { node, name }
   })

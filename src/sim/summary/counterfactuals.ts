@@ -1,4 +1,5 @@
 /** Replays edited copies of a failing schedule, to test what its violation depends on. */
+import { isCount } from '../../events/state-changes.ts'
 import type { Step, StepMessage, StepPart } from '../../events/step-types.ts'
 import { isClient } from '../../protocol/endpoint-ids.ts'
 import { timerCause } from '../../protocol/step-phrases.ts'
@@ -20,7 +21,7 @@ const ADDED_STEPS = 1_000
 export class Counterfactuals {
   /** Whether a question was answered with false only because the work was used up. */
   wasCutShort = false
-  /** Whether the steps lead all the way to a stuck state. A step is then needed if the run does not reach that state without it. */
+  /** Whether the run is stuck. A step is then also needed if the recovery phase would have to make up for it. */
   readonly reachesStuckState: boolean
   readonly #steps: readonly Step[]
   readonly #runner: PlanRunner
@@ -33,7 +34,7 @@ export class Counterfactuals {
     const { mode, bug = 'none', schedule } = failing
     // The first liveness rules have the shortest wait. A replay that recovers only later leaves a needed step unnamed, and names no needless one.
     const brief = changed(schedule, { livenessRules: 1 })
-    const stuck = schedule.changes?.idleRecovery === 'only' ? PlanRunner.of(mode, bug, brief, new StuckState(failing)) : null
+    const stuck = schedule.changes?.idleRecovery === 'only' ? PlanRunner.of(mode, bug, brief, StuckState.asReachedBy(failing)) : null
     const runner = stuck ?? PlanRunner.of(mode, bug, schedule)
     return runner && new Counterfactuals(steps, runner, stuck !== null, maxWork)
   }
@@ -54,11 +55,11 @@ export class Counterfactuals {
     return isNeeded
   }
 
-  /** Whether the step is a timer that changes a state, and that a replay cannot leave out, since it would fire in a later step. */
+  /** Whether the step is a timer that changes more than a count, and that a replay cannot leave out, since it would fire later. */
   isDueTimer(number: number): boolean {
     const step = this.#steps[number - 1]
     const isTimed = this.#runner.original.steps.slice(number).some(({ choice }) => choice.does === 'timer' || choice.atUs !== undefined)
-    return step?.kind === 'timer' && step.changes.length > 0 && isTimed && hasTimerThatWouldFireLater(step, this.#steps)
+    return step?.kind === 'timer' && !step.changes.every(isCount) && isTimed && hasTimerThatWouldFireLater(step, this.#steps)
   }
 
   /**

@@ -1,5 +1,6 @@
 /** Formats the steps of a summary. A step gets one to three rows, and keeps the details that say most about the conflict. */
 
+import { isCount } from '../../events/state-changes.ts'
 import { TEXT_WIDTH } from '../../events/step-text.ts'
 import type { Step, StepMessage, StepPart } from '../../events/step-types.ts'
 import { isClient } from '../../protocol/endpoint-ids.ts'
@@ -41,7 +42,7 @@ export function formatEntries(chosen: readonly RankedStep[], conflict: Conflict,
 
 /**
  * Divides a step if a timer in it changes the state, so that the timer has an entry with its own line of source. The other handlers of
- * the step stay together.
+ * the step stay together. A timer that only resends or counts, as it does in every run, is left out.
  */
 function handlersOf(entry: RankedStep, conflict: Conflict): RankedStep[] {
   const { step } = entry
@@ -56,12 +57,19 @@ function handlersOf(entry: RankedStep, conflict: Conflict): RankedStep[] {
   })
   const rest = parts.filter((part) => !isApart(part))
   const first = rest.find(({ isNamed }) => isNamed) ?? rest[0]
+  const isIdleTimer = step.kind === 'timer' && rest.every(({ changes, notes, sent }) => changes.length + notes.length + sent.length === 0)
   return parts.flatMap((part) => {
-    if (!isApart(part)) return part === first ? [{ ...entry, step: withOnly(rest) }] : []
+    if (!isApart(part)) return part === first && !isIdleTimer ? [{ ...entry, step: withOnly(rest) }] : []
     const { message: _, ...timer } = withOnly([{ ...part, isNamed: true }])
     const own: Step = { ...timer, kind: 'timer', text: `${step.process} ${part.cause}` }
-    return first !== undefined && onlyResends(own, conflict, withOnly(rest).sent) ? [] : [{ ...entry, step: own }]
+    const isRoutine = onlyResends(own, conflict, withOnly(rest).sent) || (!entry.reasons.includes('unusual') && onlyCounts(own, conflict))
+    return isRoutine && first !== undefined && !isIdleTimer ? [] : [{ ...entry, step: own }]
   })
+}
+
+/** Whether a timer changes only numbers that the rule did not read. */
+function onlyCounts(timer: Step, conflict: Conflict): boolean {
+  return timer.notes.length === 0 && timer.changes.every((change) => isCount(change) && !isRead(change, timer, conflict))
 }
 
 export function tellingHandlers(conflict: Conflict, chosen: readonly RankedStep[]): Step[] {
@@ -133,13 +141,11 @@ function conflictingHandlers(conflict: Conflict): Step[] {
 function formatEntry(prefix: string, entry: RankedStep, conflict: Conflict, maxRows: number, shownFields: Fields): string[] {
   const details = detailsOf(entry, conflict)
   const source = (entry.step.parts?.find(({ isNamed }) => isNamed) ?? entry.step.handlers[0])?.source?.replace(/^.*\/(?=.*\/)/, '') ?? ''
-  const roomIn = (rows: readonly string[]): number => TEXT_WIDTH - textWidth(rows.at(-1) ?? '') - textWidth(source)
+  const roomIn = (row: string): number => TEXT_WIDTH - textWidth(row) - textWidth(source)
+  const sourceRow = (rows: readonly string[]): number => rows.findLastIndex((row) => roomIn(row) >= 2)
   // A reader opens the source of these handlers first, so its place goes before their last detail.
-  const isSuspect = entry.step.kind === 'timer' || entry.reasons.includes('conflict')
-  const heightOf = (rows: readonly string[], detailCount: number): number => {
-    const needsSource = isSuspect || (entry.reasons.includes('unusual') && detailCount > 1)
-    return rows.length + Number(needsSource && source !== '' && roomIn(rows) < 2)
-  }
+  const needsSource = source !== '' && (entry.step.kind === 'timer' || entry.reasons.includes('conflict'))
+  const heightOf = (rows: readonly string[]): number => rows.length + Number(needsSource && sourceRow(rows) < 0)
   const rowsOf = (head: string, kept: readonly Detail[]): string[] => {
     const listed = details
       .filter((detail) => kept.includes(detail))
@@ -149,21 +155,21 @@ function formatEntry(prefix: string, entry: RankedStep, conflict: Conflict, maxR
     if (listed === '') return wrap(prefix, head, INDENT)
     const flowing = wrap(prefix, `${head}: ${listed}`, INDENT)
     const apart = [...wrap(prefix, `${head}:`, INDENT), ...wrap(' '.repeat(INDENT), listed, INDENT)]
-    return apart.length > flowing.length ? flowing : apart
+    return heightOf(apart) > heightOf(flowing) ? flowing : apart
   }
   const layouts = headsOf(entry, shownFields).map(({ text, weight }) => {
     const kept: Detail[] = []
     for (const detail of details.toSorted((a, b) => b.weight - a.weight)) {
       const allowed = detail.weight >= THIRD_ROW_WEIGHT ? maxRows : Math.max(2, Math.min(maxRows, rowsOf(text, kept).length))
-      if (heightOf(rowsOf(text, [...kept, detail]), kept.length + 1) <= allowed) kept.push(detail)
+      if (heightOf(rowsOf(text, [...kept, detail])) <= allowed) kept.push(detail)
     }
     const rows = rowsOf(text, kept)
     return { rows, weight: rows.length > maxRows ? -1 : kept.reduce((sum, detail) => sum + detail.weight, weight) }
   })
   const best = layouts.reduce((most, layout) => (layout.weight > most.weight ? layout : most))
   const rows = best.rows.slice(0, maxRows).map((row) => ellipsize(row, TEXT_WIDTH))
-  const room = roomIn(rows)
-  return source === '' || room < 2 ? rows : rows.with(-1, `${rows.at(-1)}${' '.repeat(room)}${source}`)
+  const at = source === '' ? -1 : sourceRow(rows)
+  return rows.map((row, each) => (each === at ? `${row}${' '.repeat(roomIn(row))}${source}` : row))
 }
 
 /** Returns the step's sentence and shorter forms of it, with weights that compete with those of the details. */

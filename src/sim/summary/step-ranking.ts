@@ -14,7 +14,7 @@ const WEIGHTS = {
   /** The step emits an event of the conflict, is the last to write a field that the rule read, or breaks the rule. */
   conflict: 100,
   /** A handler of the step changes other fields than it does in a run without faults, or such a run never calls it. */
-  unusual: 50,
+  unusual: 35,
   /** After the step, its process no longer has a value of the conflict. */
   loses: 60,
   fault: 60,
