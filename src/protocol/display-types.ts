@@ -130,6 +130,7 @@ export interface SkipReason {
     | 'events-lost'
     | 'resumed'
     | 'rule-too-slow'
+    | 'reads-clock'
   readonly why: string
 }
 

@@ -19,6 +19,7 @@ import type { TimedFaultPlan } from './nemesis/timed-faults.ts'
 import type { RefusalLog } from './runner/refusal-log.ts'
 import type { Scenario, ScenarioChanges } from './runner/scenario.ts'
 import type { SeedScope } from './runner/seed-scope.ts'
+import type { SimClock } from './world/clock.ts'
 import type { SimEndpoint } from './world/endpoint.ts'
 import type { World, WorldObserver } from './world/world.ts'
 
@@ -83,6 +84,7 @@ export interface RunAccess {
   readonly bug: string
   readonly history: readonly HistoryEvent[]
   now(): number
+  clockOf(id: EndpointId): SimClock
   /** Adds a line to the run's trace. Null if the trace will not be shown. */
   readonly addRow: ((text: string) => void) | null
   /** Reports a call of a user's handler, and then each of its log lines and events. Undefined if no steps are described. */

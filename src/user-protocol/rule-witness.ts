@@ -100,7 +100,8 @@ function recordingReads<T>(value: T, path: string, reads: Reads): T {
   const parts = new Map<string, unknown>()
   return new Proxy((Array.isArray(value) ? [...value] : { ...value }) as T & object, {
     get(target, name) {
-      const item = Reflect.get(target, name)
+      // The copy lacks what is inherited, such as the clocks of a process.
+      const item = Reflect.get(name in target ? target : (value as object), name)
       if (typeof name === 'symbol' || typeof item === 'function' || (Array.isArray(target) && name === 'length')) return item
       const child = childPath(path, name)
       reads.innermost.delete(path)

@@ -9,6 +9,7 @@ import { NO_REASON } from '../protocol/rule-reason.ts'
 import type { Signatures } from '../protocol/signatures.ts'
 import { verifySignature } from './handler-signatures.ts'
 import { copyJson } from './plain-data.ts'
+import type { Clocks } from './process-clocks.ts'
 import { callExplained, describeReturned, ProtocolMistake } from './protocol-errors.ts'
 import { isClientId, isKeyValue, type Program, roleOf } from './resolved-definition.ts'
 import { withWorkloadRandom } from './sources.ts'
@@ -23,13 +24,15 @@ export interface ObservedProcess {
   readonly memory: object
 }
 
+export type ProcessView = ObservedProcess & Clocks & { readonly hasLied: boolean }
+
 export interface WorldSource {
   readonly nodes: readonly Id[]
   readonly settings: Settings
   /** Default: the simulator's stand-in. */
   readonly signatures?: Signatures | undefined
   /** Returns the processes' current states. Called each time that a rule asks, so that one `World` can serve a whole run. */
-  processes(): readonly (ObservedProcess & { readonly hasLied: boolean })[]
+  processes(): readonly ProcessView[]
   events(type: string): readonly EmittedEvent[]
 }
 

@@ -77,6 +77,8 @@ export function naiveSearch({ program, bug, crashes, timers, maxStates }: NaiveO
       id,
       up,
       hasLied: false,
+      now: 0,
+      wall: 0,
       disk: state.durable.disk,
       memory: state.memory,
     }))

@@ -1,6 +1,7 @@
 /** Evaluates a protocol's rules on global states. Each rule's results are cached, keyed by the parts of the state that it reads. */
 
 import type { World } from '../../protocol/public/types.ts'
+import { clocksFrom } from '../../user-protocol/process-clocks.ts'
 import type { Program } from '../../user-protocol/resolved-definition.ts'
 import { type ObservedProcess, toWorld } from '../../user-protocol/rules-and-workload.ts'
 import type { Features } from './optional-state-parts.ts'
@@ -18,6 +19,16 @@ export class Worlds {
   readonly #space: StateSpace
   readonly #features: Features
   readonly #copies = new Map<number, ObservedProcess>()
+  /** The arguments of the latest call of `of`. */
+  #shown: { readonly tuple: Int32Array; readonly reads: Set<number> } = { tuple: new Int32Array(), reads: new Set() }
+  readonly #addClocks = clocksFrom((id, clock) => {
+    const { processes } = this.#space
+    const at = processes.ids.indexOf(id)
+    this.#features.use('clock')
+    this.#shown.reads.add(at)
+    const { nowMs } = processes.local(this.#shown.tuple[at] ?? 0)
+    return clock === 'now' ? nowMs : processes.wallMs(at, nowMs)
+  })
 
   constructor(program: Program, space: StateSpace, features: Features) {
     this.#program = program
@@ -38,6 +49,7 @@ export class Worlds {
       reads.add(at)
       return this.#observe(tuple[at] ?? 0)
     }
+    this.#shown = { tuple, reads }
     const lazy = ids.map((id, at) => ({
       id,
       hasLied: false,
@@ -51,7 +63,8 @@ export class Worlds {
         return observe(at).memory
       },
     }))
-    return toWorld(this.#program, { nodes, settings, events, processes: () => lazy })
+    const views = lazy.map(this.#addClocks)
+    return toWorld(this.#program, { nodes, settings, events, processes: () => views })
   }
 
   #observe(localId: number): ObservedProcess {

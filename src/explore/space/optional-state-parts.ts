@@ -4,7 +4,7 @@
  */
 
 /**
- * An optional part of the search state, and what turns it on: `clock` if a handler reads the time, `unsynced` if a message is sent before
+ * An optional part of the search state, and what turns it on: `clock` if a handler or a rule reads the time, `unsynced` if a message is sent before
  * the disk is synced, `event:TYPE` if a rule reads events of that type.
  */
 export type Feature = 'clock' | 'unsynced' | `event:${string}`

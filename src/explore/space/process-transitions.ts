@@ -149,6 +149,11 @@ export class Processes {
     return from.crashes
   }
 
+  /** Returns what the process's wall clock shows when its monotonic one shows `nowMs`. */
+  wallMs(process: number, nowMs: number): number {
+    return (this.#saved(process)?.wallOffsetMs ?? WALL_EPOCH_MS) + Math.floor(nowMs)
+  }
+
   /** Returns the process's state with its clock advanced by `ms`. Used when all processes share a clock and another one's timer fires. */
   advance(from: Local, ms: number): Local {
     const key = `${from.id} ${ms}`
@@ -236,7 +241,7 @@ export class Processes {
     const { values } = this.#locals
     const incarnation = from.status === 'up' ? from.incarnation : from.incarnation + 1
     const nowMs = action.kind === 'timer' ? roundToUs(from.nowMs + from.dueMs) : from.nowMs
-    const wallMs = (this.#saved(from.process)?.wallOffsetMs ?? WALL_EPOCH_MS) + Math.floor(nowMs)
+    const wallMs = this.wallMs(from.process, nowMs)
     const onClockRead = (): void => features.use('clock')
     const { nodes, settings } = this
     const environment = { id, nodes, settings, bug, incarnation, lostDisk: from.lostDisk, nowMs, wallMs, onClockRead, ...generators }

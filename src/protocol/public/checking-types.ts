@@ -6,6 +6,10 @@ export interface Observed<S extends State = State> extends Process<S> {
   readonly up: boolean
   /** Whether the node has lied at any time of the run. A rule must not trust such a node's state or events. */
   readonly hasLied: boolean
+  /** What `me.now` would give in this process at this moment. Only `sim` and `explore` have it. A spread does not copy it. */
+  readonly now: number
+  /** The same for `me.wall`. */
+  readonly wall: number
 }
 
 export interface EmittedEvent {

@@ -103,6 +103,7 @@ export class SimRun implements RecoveryPhase {
       bug,
       history: this.history,
       now: () => this.nowUs,
+      clockOf: (id) => (this.#world.process(id) as SimEndpoint).clock,
       addRow: trace.isRead ? (text) => trace.addRow(this.nowUs, text) : null,
       onHandler,
       onDeadlineRemoved: (node) => observer?.onInput?.({ does: 'keep-waiting', node }, this.nowUs),

@@ -48,6 +48,11 @@ export class SimClock {
     return this.#wallOffsetMs + Math.floor(this.localUs(trueUs) / MS)
   }
 
+  /** Returns what a handler gets as `me.now` or `me.wall`. */
+  readMs(clock: 'now' | 'wall', trueUs: number): number {
+    return clock === 'now' ? this.localUs(trueUs) / MS : this.wallMs(trueUs)
+  }
+
   /** Changes the clock's rate from the simulator time `trueUs` on, without making the clock jump. */
   drift(trueUs: number, rate: number): void {
     const local = this.localUs(trueUs)

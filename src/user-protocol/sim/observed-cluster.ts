@@ -18,9 +18,10 @@ import { DurableState } from '../durable-state.ts'
 import { GUARANTEE_PARTS, type GuaranteePart } from '../guarantees.ts'
 import { HONEST, lieSetting } from '../lies.ts'
 import { RoleMachine } from '../machine.ts'
+import { clocksFrom } from '../process-clocks.ts'
 import { callExplained, LimitReached } from '../protocol-errors.ts'
 import { hasObjectRole, isClientId, type Program, roleOf } from '../resolved-definition.ts'
-import { EmittedEvents, firstBrokenRule, type ObservedProcess, toWorld } from '../rules-and-workload.ts'
+import { EmittedEvents, firstBrokenRule, type ObservedProcess, type ProcessView, toWorld } from '../rules-and-workload.ts'
 import { type Effects, initialState, type ProcessEvent, type ProcessState } from '../run-handler.ts'
 import { typedSettings } from '../settings.ts'
 import { formatCause, formatGiveUp, formatOutput, timerName } from '../step-text.ts'
@@ -57,8 +58,6 @@ export function validVerdictSituation(guarantee: string, part: GuaranteePart): S
   }
 }
 
-type Process = ObservedProcess & { readonly hasLied: boolean }
-
 /** A step that a crash can still undo, because the log is not durable up to `position`. */
 interface UnsyncedStep {
   readonly position: number
@@ -88,7 +87,7 @@ export class ObservedCluster {
   readonly #outgoing = new Map<Id, OutgoingMessage[]>()
   readonly #program: Program
   #sendsToSelf: boolean
-  readonly #processes = new Map<Id, Process>()
+  readonly #processes = new Map<Id, ProcessView>()
   readonly #unsynced = new Map<Id, UnsyncedStep[]>()
   readonly #handlerCounts = new Map<string, number>()
   readonly #unseen: Set<Situation>
@@ -96,6 +95,10 @@ export class ObservedCluster {
   /** For each client, the newest of its operations in flight for which a reply arrived. */
   readonly #replied = new Map<Id, string>()
   readonly #onEnded: (client: Id, result: Result) => void
+  readonly #addClocks = clocksFrom((id, clock) => {
+    assert(this.#run !== null, 'no rule is evaluated before the run')
+    return this.#run.clockOf(id).readMs(clock, this.#run.now())
+  })
   readonly #counters = { steps: 0 }
   /** Every emitted event and crash, in order. `emitted` is null for a crash. */
   #trace: { readonly emitted: EmittedEvent | null; readonly traced: TraceEvent }[] = []
@@ -150,7 +153,7 @@ export class ObservedCluster {
 
   /** Returns what a guarantee judges. */
   toRun(history: readonly HistoryEntry[]): Run {
-    const processes = (): Process[] => [...this.#processes.values()].filter(({ id }) => !isClientId(id))
+    const processes = (): ProcessView[] => [...this.#processes.values()].filter(({ id }) => !isClientId(id))
     const world = toWorld(this.#program, { ...this.world, processes })
     return { history, world, trace: (...types) => this.#trace.map(({ traced }) => traced).filter(({ type }) => types.includes(type)) }
   }
@@ -292,7 +295,7 @@ export class ObservedCluster {
           call.sends = outgoing
         }
         if (note !== undefined) for (const line of formatOutput({ ...effects, sends: [] })) note(line)
-        this.#processes.set(id, { id, up: true, hasLied: this.#lies.has(id), disk: state.durable.disk, memory: state.memory })
+        this.#show({ id, up: true, disk: state.durable.disk, memory: state.memory })
         if (effects.ended !== null) this.operations.push(effects.ended)
         if (effects.ended !== null) this.#onEnded(id, effects.ended.result)
         const hasWritten = this.#noteEvents(id, effects, upTo, output.store.at(-1)?.bytes)
@@ -327,7 +330,7 @@ export class ObservedCluster {
   #onLie(id: Id, how: string | null): void {
     this.#lies.set(id, how ?? HONEST)
     const process = this.#processes.get(id)
-    if (process !== undefined) this.#processes.set(id, { ...process, hasLied: true })
+    if (process !== undefined) this.#show(process)
   }
 
   #addToTrace(id: Id, emitted: EmittedEvent | null): void {
@@ -419,7 +422,11 @@ export class ObservedCluster {
     if (role === undefined) return
     const { durable, memory } = initialState(role)
     new DurableState(durable).recover(log)
-    this.#processes.set(id, { id, up: false, hasLied: this.#lies.has(id), disk: durable.disk, memory })
+    this.#show({ id, up: false, disk: durable.disk, memory })
+  }
+
+  #show({ id, up, disk, memory }: ObservedProcess): void {
+    this.#processes.set(id, this.#addClocks({ id, up, hasLied: this.#lies.has(id), disk, memory }))
   }
 }
 

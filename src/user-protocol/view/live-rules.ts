@@ -13,7 +13,7 @@ import { evaluateRule } from '../rules-and-workload.ts'
 import { MAX_STATE_CHARS } from './inspected-machine.ts'
 import { worldOf } from './sampled-world.ts'
 import { type Snapshot, takeSnapshot } from './snapshot.ts'
-import type { Caveat } from './snapshot-caveats.ts'
+import { type Caveat, READS_CLOCK } from './snapshot-caveats.ts'
 
 /** A check can afford larger states than the periodic samples can. */
 const MAX_CHECKED_STATE_CHARS = 32_000_000
@@ -106,7 +106,7 @@ function watchReads(program: Program, cluster: ClusterInspector, snapshot: Snaps
   const read = { caveats: new Set<Caveat>(), clients: false, events: 0 }
   const eventsByType = new Map<string, ReturnType<World['events']>>()
   const hasOwnClient = program.client === program.definition.client
-  const plain = worldOf(program, cluster, snapshot.processes, (type) => {
+  const eventsOf: World['events'] = (type) => {
     const known = eventsByType.get(type)
     if (known !== undefined) return known
     const events = snapshot.events(type)
@@ -115,7 +115,8 @@ function watchReads(program: Program, cluster: ClusterInspector, snapshot: Snaps
     read.events += events.length
     for (const caveat of snapshot.caveatsOfEvents(type)) read.caveats.add(caveat)
     return events
-  })
+  }
+  const plain = worldOf(program, cluster, snapshot.processes, eventsOf, () => read.caveats.add(READS_CLOCK))
   const all = (role?: Role): never[] => {
     const processes = role === undefined ? plain.all() : plain.all(role)
     read.clients ||= role === program.client

@@ -7,12 +7,15 @@ import { parseData } from '../data-text.ts'
 import { DurableState } from '../durable-state.ts'
 import { hasLied } from '../lies.ts'
 import { copyPlain } from '../plain-data.ts'
+import { clocksFrom } from '../process-clocks.ts'
+import { ProtocolMistake } from '../protocol-errors.ts'
 import { isClientId, type Program, roleOf } from '../resolved-definition.ts'
 import { type ObservedProcess, toWorld } from '../rules-and-workload.ts'
 import { initialState } from '../run-handler.ts'
 import { typedSettings } from '../settings.ts'
 import { MAX_STATE_CHARS, type SampledState, type StateReport } from './inspected-machine.ts'
 import { memoryOf, type RecoveredDisk, type RunMemory } from './run-memory.ts'
+import { READS_CLOCK } from './snapshot-caveats.ts'
 
 export interface WorldSample {
   readonly world: World
@@ -58,8 +61,13 @@ export function worldOf(
   cluster: Pick<ClusterInspector, 'settings' | 'signatures'> & { nodes(): readonly { readonly id: Id }[] },
   processes: readonly ObservedProcess[],
   events: World['events'],
+  onClockRead?: () => void,
 ): World {
-  const observed = processes.map((process) => ({ ...process, hasLied: hasLied(cluster.settings, process.id) }))
+  const addClocks = clocksFrom(() => {
+    onClockRead?.()
+    throw new ProtocolMistake(READS_CLOCK.why)
+  })
+  const observed = processes.map((process) => addClocks({ ...process, hasLied: hasLied(cluster.settings, process.id) }))
   return toWorld(program, {
     nodes: cluster.nodes().map(({ id }) => id),
     settings: typedSettings(program, cluster.settings),

@@ -1,9 +1,10 @@
-/** Evaluates a protocol's rules on the state of the fast engine. A rule runs again only if something that it has ever read differs. */
+/** Evaluates a protocol's rules on the state of the fast engine. A rule runs again only if something that it has ever read differs, or if it read a clock. */
 import type { EmittedEvent, Id, Rule, World } from '../../../protocol/public/types.ts'
 import { mixHash } from '../../../util/mix-hash.ts'
 import { DISK, type InternedState, MEMORY, type Part } from '../../interned/state.ts'
+import { type Clocks, clocksFrom } from '../../process-clocks.ts'
 import { isClientId } from '../../resolved-definition.ts'
-import { toWorld, type WorldSource } from '../../rules-and-workload.ts'
+import { type ProcessView, toWorld } from '../../rules-and-workload.ts'
 import type { CallCache } from './call-cache.ts'
 import type { ClusterState, Process } from './types.ts'
 
@@ -11,8 +12,6 @@ interface RuleHost {
   readonly cluster: ClusterState
   readonly cache: CallCache
 }
-
-type ProcessView = ReturnType<WorldSource['processes']>[number]
 
 export class StateRules {
   readonly #always: readonly CachedRule[]
@@ -31,6 +30,11 @@ export class StateRules {
   /** The number of results that were not in a cache. */
   get evaluations(): number {
     return evaluationsOf(this.#always) + evaluationsOf(this.#atEnd) + evaluationsOf(this.#sometimes)
+  }
+
+  /** Whether a rule of `always` has read a clock, so that a step which changes no state may break it. */
+  get dependsOnTime(): boolean {
+    return this.#always.some(({ clockReads }) => clockReads > 0)
   }
 
   /** Returns the name of the first rule of `always` that fails or throws. */
@@ -60,11 +64,16 @@ function evaluationsOf(rules: readonly CachedRule[]): number {
 /** Returns the servers and events as a guarantee sees them. */
 export function serversWorld({ cluster, cache }: RuleHost): World {
   const { program, ids, nodes, settings } = cache.setup
+  const addClocks = clocksFrom((id, clock) => readClock({ cluster, cache }, id, clock))
   const views = cluster.processes.map(({ index, isUp, hasLied, state }) => {
-    return { id: ids[index] as Id, up: isUp, hasLied, disk: state.items[DISK].plain, memory: state.items[MEMORY].plain }
+    return addClocks({ id: ids[index] as Id, up: isUp, hasLied, disk: state.items[DISK].plain, memory: state.items[MEMORY].plain })
   })
   const servers = views.filter(({ id }) => !isClientId(id))
   return toWorld(program, { nodes, settings, processes: () => servers, events: (type) => eventsOf(cluster, type) })
+}
+
+function readClock({ cluster, cache }: RuleHost, id: Id, clock: keyof Clocks): number {
+  return (cluster.processes[cache.setup.ids.indexOf(id)] as Process).clock.readMs(clock, cluster.nowUs)
 }
 
 function eventsOf({ lastEvent }: ClusterState, type: string): EmittedEvent[] {
@@ -80,6 +89,7 @@ function eventsOf({ lastEvent }: ClusterState, type: string): EmittedEvent[] {
 class CachedRule {
   readonly name: string
   evaluations = 0
+  clockReads = 0
   readonly #host: RuleHost
   readonly #rule: Rule<World>
   readonly #world: World
@@ -91,6 +101,10 @@ class CachedRule {
   constructor(host: RuleHost, name: string, rule: Rule<World>) {
     const { program, ids, nodes, settings } = host.cache.setup
     const watches = ids.map((_, index) => new ProcessWatch(host, index))
+    const addClocks = clocksFrom((id, clock) => {
+      this.clockReads++
+      return readClock(host, id, clock)
+    })
     this.name = name
     this.#host = host
     this.#rule = rule
@@ -99,7 +113,7 @@ class CachedRule {
       settings,
       processes: () => {
         this.#watches = watches
-        return watches.map((watch) => watch.view())
+        return watches.map((watch) => addClocks(watch.view()))
       },
       events: (type) => {
         this.#readsEvents = true
@@ -111,8 +125,10 @@ class CachedRule {
   holds(): boolean {
     const known = this.#results.get(this.#key())
     if (known !== undefined) return known
+    const { clockReads } = this
     const result = this.#evaluate()
-    this.#results.set(this.#key(), result)
+    // The key has no time, and a time would seldom recur.
+    if (this.clockReads === clockReads) this.#results.set(this.#key(), result)
     return result
   }
 
@@ -148,7 +164,7 @@ class ProcessWatch {
     this.#index = index
   }
 
-  view(): ProcessView {
+  view(): Omit<ProcessView, keyof Clocks> {
     const { isUp, hasLied, state } = this.#host.cluster.processes[this.#index] as Process
     const disk = new Proxy(state.items[DISK].plain, this.#diskTraps)
     const memory = new Proxy(state.items[MEMORY].plain, this.#memoryTraps)

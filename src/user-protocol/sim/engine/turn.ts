@@ -24,7 +24,8 @@ import {
 export interface TurnHost {
   readonly cluster: ClusterState
   readonly cache: CallCache
-  /** Called after each handler that changed the state, emitted a new event or followed a wipe. */
+  readonly rules: { readonly dependsOnTime: boolean }
+  /** Called after each handler that changed the state, emitted a new event or followed a wipe; after all if a rule depends on the time. */
   checkInvariants(): void
 }
 
@@ -133,7 +134,7 @@ export class Turns {
     }
     if (call.result !== null) this.endOperation(process, call.result)
     const hasChanged = state !== before || cluster.lastEvent?.hash !== eventsBefore || cluster.hasUncheckedWipe
-    if (hasChanged || input.kind === 'start') this.#host.checkInvariants()
+    if (hasChanged || input.kind === 'start' || this.#host.rules.dependsOnTime) this.#host.checkInvariants()
   }
 
   /** Attaches the effects of a call to the newest write. A message that does not wait reveals the events, so no crash undoes them. */
