@@ -16,6 +16,7 @@ import type { WorldView } from './nemesis/fault-injector.ts'
 import type { LongFaultPlan } from './nemesis/long-faults.ts'
 import type { ClientRequest, ScriptedFault, SendRequest } from './nemesis/scripted-fault.ts'
 import type { TimedFaultPlan } from './nemesis/timed-faults.ts'
+import type { ReadBackPlan } from './runner/read-backs.ts'
 import type { RefusalLog } from './runner/refusal-log.ts'
 import type { Scenario, ScenarioChanges } from './runner/scenario.ts'
 import type { SeedScope } from './runner/seed-scope.ts'
@@ -143,6 +144,8 @@ export interface SimTest extends Partial<ProcessViews> {
   beginSearchedSteps?(): void
   /** Returns the faults that replace all others in this seed, or null. */
   drawTimedFaults?(): TimedFaultPlan | null
+  /** Returns the read-backs that accompany the load of this seed, or null. */
+  drawReadBacks?(): ReadBackPlan | null
   /** Called when the short faults are over. Returns the long ones that follow, or null. */
   drawLongFaults?(): LongFaultPlan | null
   /** What the run has left untested, given how long its longest fault lasted. That is null if it had no random faults. */

@@ -5,7 +5,7 @@
 import { setImmediate as nextTask } from 'node:timers/promises'
 import { usesProtocolApi } from '../../protocol/machine-mode.ts'
 import { seededRandom } from '../../protocol/random.ts'
-import { isStaleSeed, isTimedSeed, type Scenario } from '../../sim/runner/scenario.ts'
+import { isReadBackSeed, isStaleSeed, isTimedSeed, type Scenario } from '../../sim/runner/scenario.ts'
 import { runSeedList, type SeedPoolOptions } from '../../sim/runner/seed-worker-pool.ts'
 import type { SimResult } from '../../sim/simulate.ts'
 import { drawSimTest, type SimulatedMode } from '../../sim/simulation.ts'
@@ -15,9 +15,10 @@ import type { CiSlice } from '../../util/ci-slice.ts'
 const CORE_MODE_WORK = 500_000
 /** A step of the public API takes about twice as long, since the simulator guards the protocol's state. */
 const PROTOCOL_WORK = 250_000
-/** The further work for the calm seeds of a protocol of the public API. */
+/** The further work for the calm seeds and the read-backs of a protocol of the public API. */
 const CALM_WORK = 200_000
 const TIMED_WORK = 100_000
+const READ_BACK_WORK = 300_000
 /** The cost of starting and checking a run, in the same unit. */
 const WORK_PER_SEED = 200
 /** Seeds run in batches, whose size follows from the work of the earlier ones. It has a limit, since a few seeds tell little. */
@@ -84,9 +85,10 @@ function seriesOf(options: SeedSearchOptions, firstSeed: number): SeedSeries[] {
   })
   if (!usesProtocolApi(options.mode)) return [series(CORE_MODE_WORK, () => true)]
   return [
-    series(PROTOCOL_WORK, (seed) => !isStaleSeed(seed) && !isTimedSeed(seed)),
+    series(PROTOCOL_WORK, (seed) => !isStaleSeed(seed) && !isTimedSeed(seed) && !isReadBackSeed(seed)),
     series(CALM_WORK, isStaleSeed),
     series(TIMED_WORK, isTimedSeed),
+    series(READ_BACK_WORK, isReadBackSeed),
   ]
 }
 

@@ -4,8 +4,9 @@
  */
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { Random } from '../../protocol/random.ts'
-import { SECOND } from '../../protocol/time.ts'
+import { MS, SECOND } from '../../protocol/time.ts'
 import type { Scenario } from '../runner/scenario.ts'
+import type { SimEndpoint } from '../world/endpoint.ts'
 import type { World } from '../world/world.ts'
 import type { FaultInjector } from './fault-injector.ts'
 import { formatLinks, idsOf, type Link, linksBetween, linksFrom } from './links.ts'
@@ -20,12 +21,16 @@ export interface LongFaultRound {
   readonly hasShortFaults: boolean
   /** How many clients wait for their answers until the fault ends, and so see an answer that a long timeout causes. */
   readonly blockingClientCount: number
+  /** The probability that each other server restarts early in the fault, and so forgets what it has promised to the victim. Default: 0. */
+  readonly restartChance?: number
 }
 
 export interface LongFaultPlan {
   readonly rounds: readonly LongFaultRound[]
   /** The budget of all rounds, in steps or in datagrams. It shortens the faults of a protocol with very frequent timers. */
   readonly maxSteps: number
+  /** Whether the load sends no further requests, so that it does not disturb the read-backs. */
+  readonly endsLoad?: boolean
   /** The steps of the run so far. */
   stepCount(): number
   readonly random: Random
@@ -37,6 +42,7 @@ export interface LoadPace {
   /** The operations of these clients do not time out until `noTimeoutUntilUs`. */
   readonly blockingClients: readonly EndpointId[]
   readonly noTimeoutUntilUs: number
+  readonly hasEnded?: boolean
 }
 
 export interface LongFaultHost {
@@ -53,10 +59,11 @@ const OPERATIONS_PER_ROUND = 90
 const SHORT_FAULTS_PER_ROUND = 5
 /** The share of the budget that one time without outages may take. */
 const GAP_SHARE = 0.25
+const MAX_RESTART_US = 50 * MS
 
 /** The last fault is still active when this returns. */
-export function runLongFaults(host: LongFaultHost, { rounds, maxSteps, stepCount, random }: LongFaultPlan): void {
-  const { world, nemesis, scenario } = host
+export function runLongFaults(host: LongFaultHost, { rounds, maxSteps, endsLoad = false, stepCount, random }: LongFaultPlan): void {
+  const { world, injector, nemesis, scenario } = host
   const steps = (): number => Math.max(stepCount(), world.stats.messages)
   const lastStep = steps() + maxSteps
   for (const round of rounds) {
@@ -64,7 +71,7 @@ export function runLongFaults(host: LongFaultHost, { rounds, maxSteps, stepCount
     const { gapUs, lengthUs } = round
     const thinkUs = Math.ceil(((gapUs + lengthUs) * scenario.clients.length) / OPERATIONS_PER_ROUND)
     const blockingClients = scenario.clients.slice(0, round.blockingClientCount)
-    const setPace = (us: number): void => host.setPace({ thinkUs, blockingClients, noTimeoutUntilUs: world.now() + us })
+    const setPace = (us: number): void => host.setPace({ thinkUs, blockingClients, noTimeoutUntilUs: world.now() + us, hasEnded: endsLoad })
     const lastGapStep = steps() + GAP_SHARE * maxSteps
     const isGapOver = (): boolean => steps() >= lastGapStep
     nemesis.suspend()
@@ -78,15 +85,29 @@ export function runLongFaults(host: LongFaultHost, { rounds, maxSteps, stepCount
       world.runUntil(world.now() + lengthUs, () => host.hasSucceeded() || isGapOver())
     setPace(lengthUs)
     if (round.hasShortFaults) nemesis.resume(lengthUs / SHORT_FAULTS_PER_ROUND)
-    nemesis.countFault(`long fault, for up to ${Math.ceil(lengthUs / SECOND)} s: ${inject(host, round.kind, random)}`)
-    world.runUntil(world.now() + lengthUs, () => steps() >= lastStep)
+    const victim = (random.chance(0.5) ? world.leader() : null) ?? random.pick(injector.servers)
+    const endUs = world.now() + lengthUs
+    nemesis.countFault(`long fault, for up to ${Math.ceil(lengthUs / SECOND)} s: ${inject(host, round.kind, victim, random)}`)
+    restartOthers(host, round, victim, random)
+    world.runUntil(endUs, () => steps() >= lastStep)
   }
 }
 
+function restartOthers({ world, injector, nemesis }: LongFaultHost, round: LongFaultRound, victim: SimEndpoint, random: Random): void {
+  const { restartChance = 0, lengthUs } = round
+  if (restartChance === 0) return
+  world.runUntil(world.now() + Math.floor((lengthUs / 2) * random.next() ** 3))
+  const servers = idsOf(injector.servers).filter((id) => id !== victim.id && random.chance(restartChance))
+  if (servers.length === 0) return
+  injector.beginFault()
+  nemesis.countFault(`quick restart of ${servers.join(' ')}`)
+  for (const id of servers) injector.crash(id, true)
+  world.runUntil(world.now() + random.between(MS, MAX_RESTART_US))
+  for (const id of servers) injector.restart(id)
+}
+
 /** Returns what it did. */
-function inject({ world, injector, scenario }: LongFaultHost, kind: LongFaultRound['kind'], random: Random): string {
-  const leader = random.chance(0.5) ? world.leader() : null
-  const victim = leader ?? random.pick(injector.servers)
+function inject({ injector, scenario }: LongFaultHost, kind: LongFaultRound['kind'], victim: SimEndpoint, random: Random): string {
   injector.beginFault()
   if (kind === 'partition') {
     const links = drawPartition(victim.id, idsOf(injector.servers), scenario.clients, random)

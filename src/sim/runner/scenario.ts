@@ -146,6 +146,11 @@ export function isTimedSeed(seed: number): boolean {
   return seed % 12 === 11
 }
 
+/** For a user's protocol, the seeds 106, 118, 130, and so on may have read-backs. They are long, so the first hundred seeds have none. */
+export function isReadBackSeed(seed: number): boolean {
+  return seed > 100 && seed % 12 === 10
+}
+
 /** By default a stale message is no older than the seed's late ones, since the checks of a mode may assume that bound. */
 export function staleProfileOf({ seed, staleMessages, network }: Scenario): StaleProfile | null {
   return staleMessages ?? (isStaleSeed(seed) ? { hold: 0.03, repeat: 0.15, overtake: 0.1, maxAgeUs: network.lateUs } : null)

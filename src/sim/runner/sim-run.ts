@@ -29,6 +29,7 @@ import { MAX_WAKE_US, type SimEndpoint } from '../world/endpoint.ts'
 import type { HeldDatagram } from '../world/network.ts'
 import type { SimTrace } from '../world/trace.ts'
 import { World, type WorldObserver } from '../world/world.ts'
+import { ReadBacks } from './read-backs.ts'
 import { givesUpAtRecovery, type MemberChange, staleProfileOf } from './scenario.ts'
 
 const POLL_US = 20 * MS
@@ -300,6 +301,8 @@ export class SimRun implements RecoveryPhase {
       this.#pace = pace
     }
     const host = { world: this.#world, injector: this.#injector, nemesis: this.#nemesis, scenario, hasSucceeded, setPace }
+    const readBacks = this.#test.drawReadBacks?.() ?? null
+    if (readBacks !== null) new ReadBacks({ ...host, send: this.#trySend, isLoadRunning: () => this.#isLoadRunning }, readBacks).start()
     const timed = this.#test.drawTimedFaults?.() ?? null
     if (timed === null) this.#runRandomFaults(host)
     else new TimedFaults(host, timed).run()
@@ -403,7 +406,7 @@ export class SimRun implements RecoveryPhase {
     const { timeoutUs } = this.#test.scenario
     this.#world.at(this.nowUs + this.#drawThinkUs(), () => {
       // Send only if the client is idle. A scripted fault may have given it a request, whose completion will schedule the next one.
-      if (!this.#isLoadRunning || client.pending !== null) return
+      if (!this.#isLoadRunning || this.#pace.hasEnded === true || client.pending !== null) return
       const extraTimeoutUs = this.#pace.blockingClients.includes(client.id) ? Math.max(0, this.#pace.noTimeoutUntilUs - this.nowUs) : 0
       this.#send(client, this.#test.workload.next(client.id, this.#random), timeoutUs + extraTimeoutUs)
     })

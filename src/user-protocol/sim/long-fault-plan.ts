@@ -20,20 +20,17 @@ const SECOND_ROUND_CHANCE = 0.3
 
 export function drawLongFaults(program: Program, seed: number, cluster: ObservedCluster): LongFaultPlan | null {
   const { time } = cluster
-  const { long = true, longestMs } = program.definition.faults ?? {}
   const longestUs = longestFaultUs(program)
-  const kinds = kindsOf(program)
+  const kinds = longFaultKinds(program)
   const timersUs = time.longTimersUs(longestUs)
   // The user's own client can count its resends.
   const hasTicks = time.hasTimers || program.client === program.definition.client
   const period = timersUs.length > 0 ? PERIODS.longTimer : time.hasReadClock ? PERIODS.clock : hasTicks ? PERIODS.shortTimer : null
-  if (!long || longestUs <= LONGEST_SHORT_FAULT_US || kinds.length === 0 || period === null || (seed - FIRST_SEED) % period !== 0)
-    return null
+  if (kinds.length === 0 || period === null || (seed - FIRST_SEED) % period !== 0) return null
   const random = seededRandom(`${seed}/long faults`)
   const drawRound = (lengthUs: number): LongFaultRound => ({
     kind: random.pick(kinds),
-    // Under the user's own bound, the gap between faults must let any shorter timer start again. Otherwise two faults would act as one.
-    gapUs: longestMs === undefined ? Math.min(longestUs, SECOND + random.between(0, 3 * Math.max(0, ...timersUs))) : longestUs,
+    gapUs: drawGapUs(program, timersUs, random),
     lengthUs,
     hasShortFaults: random.chance(0.3),
     blockingClientCount: random.pick(BLOCKING_CLIENT_COUNTS),
@@ -44,8 +41,16 @@ export function drawLongFaults(program: Program, seed: number, cluster: Observed
   return { rounds, random, stepCount: () => cluster.steps, maxSteps: MAX_STEPS * Math.max(1, longestUs / DEFAULT_LONGEST_FAULT_US) }
 }
 
+export function drawGapUs(program: Program, timersUs: readonly number[], random: Random): number {
+  const longestUs = longestFaultUs(program)
+  // Under the user's own bound, the gap between faults must let any shorter timer start again. Otherwise two faults would act as one.
+  if (program.definition.faults?.longestMs !== undefined) return longestUs
+  return Math.min(longestUs, SECOND + random.between(0, 3 * Math.max(0, ...timersUs)))
+}
+
 /** Returns the kinds that the protocol allows, each repeated by its weight. */
-function kindsOf(program: Program): LongFaultRound['kind'][] {
+export function longFaultKinds(program: Program): LongFaultRound['kind'][] {
+  if (program.definition.faults?.long === false || longestFaultUs(program) <= LONGEST_SHORT_FAULT_US) return []
   const allowed = allowedFaults(program)
   return (['partition', 'partition', 'pause', 'crash'] as const).filter((kind) => allowed[kind])
 }

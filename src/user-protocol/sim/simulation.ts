@@ -14,6 +14,7 @@ import { type InvariantChecker, Stall, Violation } from '../../sim/invariants/in
 import type { LongFaultPlan } from '../../sim/nemesis/long-faults.ts'
 import type { ScriptedFault } from '../../sim/nemesis/scripted-fault.ts'
 import type { TimedFaultPlan } from '../../sim/nemesis/timed-faults.ts'
+import type { ReadBackPlan } from '../../sim/runner/read-backs.ts'
 import type { RefusalLog } from '../../sim/runner/refusal-log.ts'
 import { defaultSettings, isTimedSeed, type ScenarioChanges } from '../../sim/runner/scenario.ts'
 import { mergeScopes, type SeedScope } from '../../sim/runner/seed-scope.ts'
@@ -43,6 +44,7 @@ import { drawLongFaults } from './long-fault-plan.ts'
 import { ObservedCluster, situationsOf, validVerdictSituation } from './observed-cluster.ts'
 import { mayWait, recoveryUs } from './operation-rules.ts'
 import { progressLimits } from './progress-limits.ts'
+import { drawFailoverFaults, drawReadBacks, hasReadBacks, withStaleMessages } from './read-back-plan.ts'
 import { type IdleTimes, NEVER_IDLE, RecoveryWait, type WaitLimits } from './recovery-wait.ts'
 import { evaluateRules } from './rule-statuses.ts'
 import {
@@ -125,6 +127,7 @@ class CustomSimTest implements SimTest {
   readonly #restoreBuiltIns: (() => string | null) | undefined
   readonly #waitLimits: WaitLimits
   #run: RunAccess | null = null
+  #hasReadBacks = false
   #hasLongFaults = false
   #faultsEndedUs = 0
   /** A violated guarantee or a failure to recover. It is reported after the history check, since a wrong answer is often the cause. */
@@ -159,7 +162,8 @@ class CustomSimTest implements SimTest {
     try {
       const drawn = drawScenario(mode, program, seed, isControl ? plain : configureSeed(mode, program, seed, user))
       const isCalm = changes.calm === true && drawn.directed === undefined
-      this.scenario = { ...(isCalm ? calmScenario(program, drawn) : drawn), ...changes, calm: isCalm }
+      const adapted = isCalm ? calmScenario(program, drawn) : hasReadBacks(program, drawn) ? withStaleMessages(program, drawn) : drawn
+      this.scenario = { ...adapted, ...changes, calm: isCalm }
       this.scriptedFaults = isControl
         ? []
         : [...drawScriptedFaults(this.scenario, allowedFaults(program)), ...drawLiarFaults(program, this.scenario)]
@@ -189,6 +193,7 @@ class CustomSimTest implements SimTest {
       plural(nodes.length, 'node'),
       directed === undefined ? `${plural(clients.length, 'client')}, ${preset}` : `scenario ${directed}`,
       ...(this.sendsTogether ? ['equal clocks'] : []),
+      ...(this.#hasReadBacks ? ['read-backs'] : []),
       ...(this.#hasLongFaults ? ['then a long fault'] : []),
       ...(changed.length === 0 ? [] : [`with the settings ${changed.join(', ')}`]),
     ].join(', ')
@@ -282,8 +287,16 @@ class CustomSimTest implements SimTest {
     return calm === true && isTimedSeed(seed) ? drawTimedFaults(this.#program, this.scenario, this.#cluster.time) : null
   }
 
+  drawReadBacks(): ReadBackPlan | null {
+    this.#hasReadBacks = this.#control === null && hasReadBacks(this.#program, this.scenario)
+    return this.#hasReadBacks ? drawReadBacks(this.#program, this.scenario, this.workload) : null
+  }
+
   drawLongFaults(): LongFaultPlan | null {
-    const plan = this.#control === null ? drawLongFaults(this.#program, this.scenario.seed, this.#cluster) : null
+    if (this.#control !== null) return null
+    const plan = this.#hasReadBacks
+      ? drawFailoverFaults(this.#program, this.scenario, this.#cluster)
+      : drawLongFaults(this.#program, this.scenario.seed, this.#cluster)
     this.#hasLongFaults = plan !== null
     return plan
   }

@@ -15,6 +15,7 @@ import type { CustomScenario } from './scenario.ts'
 export const UNIQUE_VALUE = /\b(c\d+)-([1-9]\d{0,8})/g
 
 const MAX_KEY_DRAWS = 5
+const MAX_FITTING_DRAWS = 50
 
 export class CustomWorkload implements Workload {
   /** The history of operations, in order of invocation. Times are in milliseconds. */
@@ -53,6 +54,17 @@ export class CustomWorkload implements Workload {
       this.#firstKey ||= request.key
       if (request.key === '' || request.key === this.#firstKey || draws === MAX_KEY_DRAWS) return request
     }
+  }
+
+  /** Returns a fitting request that the workload gives this client next and that may go to the node `via`; null if none is found. */
+  drawAt(via: EndpointId, client: EndpointId, random: Random, fits: (request: ClientRequest) => boolean): ClientRequest | null {
+    const serial = this.#serials.get(client) ?? 0
+    for (let left = MAX_FITTING_DRAWS; left > 0; left--) {
+      const request = { via, ...this.draw(client, random) }
+      if (request.via === via && fits(request)) return request
+      this.#serials.set(client, serial)
+    }
+    return null
   }
 
   /** Generates a random request that may go to any node. */

@@ -13,7 +13,10 @@ export interface Caveat extends SkipReason {
 export const NEVER_QUIET: SkipReason = { code: 'never-quiet', why: 'the processes never stood still long enough for a snapshot' }
 
 /** The states of a snapshot held together at some moment, but the clocks at that moment are not known. */
-export const READS_CLOCK = missing('reads-clock', 'the clocks of running processes cannot be read at one moment. Only "splitbrain sim" and "explore" have now and wall in world')
+export const READS_CLOCK = missing(
+  'reads-clock',
+  'the clocks of running processes cannot be read at one moment. Only "splitbrain sim" and "explore" have now and wall in world',
+)
 
 export function silent(id: Id): SkipReason {
   return { code: 'no-answer', why: `${id} does not answer` }
