@@ -60,6 +60,8 @@ export interface Simulation {
   readonly hasCalmSeeds?: boolean
   /** Whether the mode's recovery phase follows `Scenario.idleRecovery`. */
   readonly hasIdleRecovery?: boolean
+  /** Whether the seeds that `isReadBackSeed` names have read-backs. */
+  readonly hasReadBackSeeds?: boolean
   readonly drawTest: SimTestFactory
   /** Absent if the mode's state cannot be copied. `sim --for` then runs only plain seeds. */
   createGuidedSearch?(mode: SimulatedMode, bug: string, seed: number, counts: SearchCounts): GuidedSearch

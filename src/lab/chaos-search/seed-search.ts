@@ -84,11 +84,13 @@ function seriesOf(options: SeedSearchOptions, firstSeed: number): SeedSeries[] {
     results: [],
   })
   if (!usesProtocolApi(options.mode)) return [series(CORE_MODE_WORK, () => true)]
+  const { hasReadBackSeeds = false } = options.mode.simulation
+  const readsBack = (seed: number): boolean => hasReadBackSeeds && isReadBackSeed(seed)
   return [
-    series(PROTOCOL_WORK, (seed) => !isStaleSeed(seed) && !isTimedSeed(seed) && !isReadBackSeed(seed)),
+    series(PROTOCOL_WORK, (seed) => !isStaleSeed(seed) && !isTimedSeed(seed) && !readsBack(seed)),
     series(CALM_WORK, isStaleSeed),
     series(TIMED_WORK, isTimedSeed),
-    series(READ_BACK_WORK, isReadBackSeed),
+    ...(hasReadBackSeeds ? [series(READ_BACK_WORK, readsBack)] : []),
   ]
 }
 

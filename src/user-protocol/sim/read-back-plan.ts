@@ -18,10 +18,17 @@ const PARTITION_CHANCE = 0.6
 const MAX_STEPS = 20_000
 const MAX_STALE_AGE_US = 3600 * MS
 
-export function hasReadBacks(program: Program, { seed, nodes, directed }: CustomScenario): boolean {
-  const areReads = Object.values(program.operations).map(({ readOnly }) => readOnly === true)
-  const canReadBack = mayPin(program) && nodes.length > 1 && areReads.includes(true) && areReads.includes(false)
-  return isReadBackSeed(seed) && directed === undefined && canReadBack
+/** A bundled protocol has none, and neither has a stage without long faults, so that their seeds and marks stay the same. */
+export function hasReadBackSeeds(program: Program): boolean {
+  const { file, definition, operations, nodeCount } = program
+  if (file === undefined || definition.faults?.long === false) return false
+  const specs = Object.values(operations)
+  const hasReadsAndWrites = specs.some(({ readOnly }) => readOnly) && specs.some(({ readOnly }) => !readOnly)
+  return hasReadsAndWrites && nodeCount > 1 && mayPin(program)
+}
+
+export function hasReadBacks(program: Program, { seed, directed }: CustomScenario): boolean {
+  return isReadBackSeed(seed) && directed === undefined && hasReadBackSeeds(program)
 }
 
 /** A late message of the time before a fault may arrive in it. Under the user's own bound on faults, the two could exceed that bound. */

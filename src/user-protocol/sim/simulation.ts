@@ -44,7 +44,7 @@ import { drawLongFaults } from './long-fault-plan.ts'
 import { ObservedCluster, situationsOf, validVerdictSituation } from './observed-cluster.ts'
 import { mayWait, recoveryUs } from './operation-rules.ts'
 import { progressLimits } from './progress-limits.ts'
-import { drawFailoverFaults, drawReadBacks, hasReadBacks, withStaleMessages } from './read-back-plan.ts'
+import { drawFailoverFaults, drawReadBacks, hasReadBackSeeds, hasReadBacks, withStaleMessages } from './read-back-plan.ts'
 import { type IdleTimes, NEVER_IDLE, RecoveryWait, type WaitLimits } from './recovery-wait.ts'
 import { evaluateRules } from './rule-statuses.ts'
 import {
@@ -78,6 +78,7 @@ export function simulationOf(mode: MachineMode, overrides: SimOverrides = {}): S
     showsSteps: true,
     hasCalmSeeds: overrides.scenario === undefined,
     hasIdleRecovery: true,
+    hasReadBackSeeds: overrides.scenario === undefined && hasReadBackSeeds(program),
     rulesOf: ({ clients }) => ({
       always: [],
       atEnd:
@@ -162,8 +163,8 @@ class CustomSimTest implements SimTest {
     try {
       const drawn = drawScenario(mode, program, seed, isControl ? plain : configureSeed(mode, program, seed, user))
       const isCalm = changes.calm === true && drawn.directed === undefined
-      const adapted = isCalm ? calmScenario(program, drawn) : hasReadBacks(program, drawn) ? withStaleMessages(program, drawn) : drawn
-      this.scenario = { ...adapted, ...changes, calm: isCalm }
+      const usual = hasReadBacks(program, drawn) ? withStaleMessages(program, drawn) : drawn
+      this.scenario = { ...(isCalm ? calmScenario(program, drawn) : usual), ...changes, calm: isCalm }
       this.scriptedFaults = isControl
         ? []
         : [...drawScriptedFaults(this.scenario, allowedFaults(program)), ...drawLiarFaults(program, this.scenario)]

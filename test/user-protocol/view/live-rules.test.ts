@@ -55,6 +55,8 @@ function burstThenCrash(messages: number, crashMs: number): Situation {
 
 test.each<[string, typeof states | typeof events, Situation, unknown[]]>([
   ['a dead node', states, { state: 'dead' }, [true, false]],
+  ['a clock', (world) => world.all(server).filter(({ now }) => now > 0), {}, ['reads-clock', 'reads-clock']],
+  ['a copy of a process', (world) => world.all(server).map((process) => ({ ...process })), {}, [true, false]],
   ['a sleeping node', states, { state: 'asleep' }, [true, 'asleep']],
   ['a node that does not answer', states, { report: null }, ['no-answer', 'no-answer']],
   ['a state that is too large', states, { report: { ...REPORT, json: null } }, ['state-too-large', 'state-too-large']],
