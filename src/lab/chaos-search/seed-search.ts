@@ -54,10 +54,10 @@ interface SeedSeries {
 }
 
 /** The series take turns, so that a search which is ended early has had all kinds of seed. */
-export async function searchSeeds(options: SeedSearchOptions): Promise<SeedSearchResult> {
+export async function searchSeeds(options: SeedSearchOptions, part: 'usual' | 'read-backs' = 'usual'): Promise<SeedSearchResult> {
   // Neighbouring seeds of `chaos` must not search the same range.
   const firstSeed = seededRandom(`${options.seed}/search`).between(1, MAX_FIRST_SEED)
-  const queue = seriesOf(options, firstSeed)
+  const queue = seriesOf(options, firstSeed, part)
   const results: SimResult[] = []
   const onProgress = (done: number): void => options.onProgress(results.length + done)
   for (const series of queue) {
@@ -77,12 +77,13 @@ export async function searchSeeds(options: SeedSearchOptions): Promise<SeedSearc
   return { results, end: 'work-done' }
 }
 
-function seriesOf(options: SeedSearchOptions, firstSeed: number): SeedSeries[] {
+function seriesOf(options: SeedSearchOptions, firstSeed: number, part: 'usual' | 'read-backs'): SeedSeries[] {
   const series = (totalWork: number, isOfKind: (seed: number) => boolean): SeedSeries => ({
     seeds: fittingSeeds(options, firstSeed, isOfKind),
     totalWork,
     results: [],
   })
+  if (part === 'read-backs') return [series(READ_BACK_WORK, isReadBackSeed)]
   if (!usesProtocolApi(options.mode)) return [series(CORE_MODE_WORK, () => true)]
   const { hasReadBackSeeds = false } = options.mode.simulation
   const readsBack = (seed: number): boolean => hasReadBackSeeds && isReadBackSeed(seed)
@@ -90,7 +91,6 @@ function seriesOf(options: SeedSearchOptions, firstSeed: number): SeedSeries[] {
     series(PROTOCOL_WORK, (seed) => !isStaleSeed(seed) && !isTimedSeed(seed) && !readsBack(seed)),
     series(CALM_WORK, isStaleSeed),
     series(TIMED_WORK, isTimedSeed),
-    ...(hasReadBackSeeds ? [series(READ_BACK_WORK, readsBack)] : []),
   ]
 }
 

@@ -1,4 +1,4 @@
-/** The search of `splitbrain chaos`: seeds, and then guided runs if the mode has them. */
+/** The search of `splitbrain chaos`: seeds, and then guided runs and seeds with read-backs, if the mode has them. */
 import { withIdleWorkers } from '../../sim/runner/seed-worker-pool.ts'
 import { plural } from '../../util/plural.ts'
 import { type GuidedShare, runGuidedShare } from './guided-share.ts'
@@ -14,8 +14,16 @@ export function searchSeedsAndGuided(
   const { mode, signal, onProgress } = options
   return withIdleWorkers(async (idleWorkers) => {
     const seeds = await searchSeeds({ ...options, idleWorkers, onProgress: (count) => onProgress(plural(count, 'seed')) })
-    if (seeds.end !== 'work-done' || mode.simulation.createGuidedSearch === undefined) return { ...seeds, guided: null }
-    const guided = await runGuidedShare({ ...options, idleWorkers, onProgress: (count) => onProgress(plural(count, 'guided run')) })
-    return { ...seeds, guided, ...(signal.aborted && { end: 'aborted' }) }
+    if (seeds.end !== 'work-done') return { ...seeds, guided: null }
+    const guided =
+      mode.simulation.createGuidedSearch === undefined
+        ? null
+        : await runGuidedShare({ ...options, idleWorkers, onProgress: (count) => onProgress(plural(count, 'guided run')) })
+    if (signal.aborted) return { ...seeds, guided, end: 'aborted' }
+    if (guided?.found != null || mode.simulation.hasReadBackSeeds !== true) return { ...seeds, guided }
+    // These runs come last because they are long: a bug that a shorter run shows too is easier to shrink from that one.
+    const showSeeds = (count: number): void => onProgress(plural(seeds.results.length + count, 'seed'))
+    const { results, end } = await searchSeeds({ ...options, idleWorkers, onProgress: showSeeds }, 'read-backs')
+    return { results: [...seeds.results, ...results], end, guided }
   })
 }

@@ -7,8 +7,11 @@ const LONG = { timeout: 400_000 }
 
 async function search(file: string, bug: string) {
   const flags = ['--mode', resolve('test/fixtures/protocols', file), '--set', `bug=${bug}`, '--seed', '7101', '--rounds', '0']
-  const { code, out } = await runBuilt(['chaos', ...flags, '--patience', '3', '--json', '-'], '', freshFolder())
-  return [code, JSON.parse(out).searches[0].search.finding?.rule]
+  const dir = freshFolder()
+  const { code, out } = await runBuilt(['chaos', ...flags, '--patience', '5', '--json', '-'], '', dir)
+  const [{ search, folder }] = JSON.parse(out).searches
+  if (code === 1) expect((await runBuilt(['run', resolve(dir, folder, 'run.schedule')], '', dir)).code).toBe(1)
+  return [code, search.finding?.rule]
 }
 
 test('by a read-back', LONG, async () => {

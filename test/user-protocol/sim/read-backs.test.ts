@@ -4,7 +4,6 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { loadSimulatedMode } from '../../../src/modes/load-simulation.ts'
-import { scheduleOfSeed } from '../../../src/sim/schedule/seed-schedule.ts'
 import { simulate } from '../../../src/sim/simulate.ts'
 import { drawSimTest, type SimulatedMode } from '../../../src/sim/simulation.ts'
 
@@ -32,12 +31,11 @@ function readBacksOf(mode: SimulatedMode, seed: number) {
   )
 }
 
-test('a second owner is exposed without a rule, and the schedule repeats that', async () => {
+test('a second owner is exposed without a rule', async () => {
   const mode = await loadSimulatedMode(SHARDER)
   const run = { mode, bug: 'handoff-timeout', rowsOnDemand: true }
   const seed = SEEDS.find((seed) => simulate({ ...run, seed }).violation?.invariant === 'linearizable')
   expect(seed).toBeDefined()
-  expect(scheduleOfSeed({ ...run, seed }).repeats).toBe(true)
   expect(simulate({ mode, seed, rowsOnDemand: true }).verdict).toBe('valid')
 })
 
