@@ -17,6 +17,8 @@ import { findingReport } from './finding-report.ts'
 
 /** The rounds are waiting, and the command that repeats the finding shrinks for longer. This many steps take about 12 s. */
 const SHRINK_WORK = 120_000
+/** A run with long faults has thousands of steps, and needs some hundred replays to get short. The fast engine makes them in seconds. */
+const ENGINE_WORK_PER_STEP = 200
 /** Ends the shrinking of a protocol whose steps are very slow. `--patience` multiplies it. */
 const SHRINK_LIMIT_MS = 60_000
 /** Describing a longer run can take minutes, and cannot be interrupted. */
@@ -36,7 +38,8 @@ export interface FindingArgs extends SaveArgs {
 export async function reportFinding(args: FindingArgs, finding: Finding): Promise<string | null> {
   const { mode, bug, patience, signal, print } = args
   const schedule = finding.schedule ?? (await scheduleOf(args, finding.seed))
-  const limits = { limitWork: SHRINK_WORK, limitMs: SHRINK_LIMIT_MS * patience }
+  const engineWork = mode.simulation.createShrinkEngine === undefined ? 0 : ENGINE_WORK_PER_STEP * (schedule?.choices.length ?? 0)
+  const limits = { limitWork: Math.max(SHRINK_WORK, engineWork), limitMs: SHRINK_LIMIT_MS * patience }
   const shrunk = schedule && (await shrinkSchedule({ mode, bug, schedule, signal, ...limits }))
   if (shrunk === null) {
     if (signal?.aborted !== true) print('The run was not shrunk, because a replay of its steps does not break the rule')

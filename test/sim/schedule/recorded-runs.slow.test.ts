@@ -15,6 +15,7 @@ const KINDS = {
   'stale messages': 8,
   'timed faults': 11,
   'equal clocks and long faults': 27,
+  'read-backs': 106,
 }
 
 const files = ['examples', 'exercises'].flatMap((folder) => readdirSync(folder, { recursive: true }).map((name) => `${folder}/${name}`))
