@@ -25,7 +25,7 @@ const WEIGHTS = {
   duplicate: 30,
   /** The step's message has a value of the conflict, which the receiver neither keeps nor passes on. */
   ignores: 40,
-  /** A message of another server changes nothing in a process whose state breaks the rule. */
+  /** A message of another server changes nothing in a process whose state breaks the rule, or in a run that gets stuck. */
   unchanged: 40,
   /** The step keeps a stored value of the conflict, but changes a number beside it, such as its version or ballot. */
   restamps: 70,
@@ -152,6 +152,8 @@ function reasonsOf(step: Step, conflict: Conflict, { usual, late }: Findings): R
   const isBetweenServers = message !== undefined && !isClient(message.from) && !isClient(message.to)
   const isEmitter = conflict.events.some((emitted) => emitted.step === number)
   const effects = Number(changes.length > 0) + Number(step.sent.length > 0)
+  const ownChanges = step.parts?.find(({ isNamed }) => isNamed)?.changes ?? changes
+  const mayBeIgnored = conflict.retries !== null || conflict.states.some((state) => state.process === process)
   const facts: Record<Reason, boolean> = {
     conflict: isEmitter || number === steps.length || (writes(step) && !steps.slice(number).some(writes)),
     unusual: usual !== null && isUnusual(step, usual),
@@ -161,7 +163,7 @@ function reasonsOf(step: Step, conflict: Conflict, { usual, late }: Findings): R
     answers: conflict.operations.some((operation) => answersWithoutValue(step, operation, conflict)),
     duplicate: step.isDuplicate === true,
     ignores: isBetweenServers && valuesIn(message.body, values).some((value) => !kept.includes(value) && !held.includes(value)),
-    unchanged: isBetweenServers && kind === 'deliver' && changes.length === 0 && conflict.states.some((state) => state.process === process),
+    unchanged: isBetweenServers && kind === 'deliver' && ownChanges.length === 0 && mayBeIgnored,
     givesUp: conflict.giveUps.has(number) && kind !== 'recover',
     stores: changes.some(({ path, after }) => valuesIn(after, values).some((value) => isDurable(path) || !held.includes(value))),
     restamps: changes.some((change) => restamps(change, step, conflict)),

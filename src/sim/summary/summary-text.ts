@@ -66,11 +66,11 @@ export interface Footer {
 }
 
 export function formatFooter({ shown, all, isStuck, hasUntestedTimer, wasCutShort, whereAll }: Footer): string[] {
-  const leftOut = `${all - shown} of ${plural(all, 'step')} ${all - shown === 1 ? 'is' : 'are'} left out. ${whereAll}`
+  const leftOut = `${all - shown} of ${plural(all, 'step')} ${all - shown === 1 ? 'is' : 'are'} left out, and may matter too. ${whereAll}`
   if (shown === 0) return wrap('', `No ${wasCutShort ? 'tested ' : ''}step is needed by itself.${all > 0 ? ` ${leftOut}` : ''}`, 0)
   const sentences = [
     `Each step shown is needed to ${isStuck ? 'reach the stuck state' : 'break the rule'}${hasUntestedTimer ? ' or is a due timer' : ''}, but it may be correct.`,
-    'A message to a (receiver) does not arrive.',
+    'A receiver in (brackets) gets nothing.',
     ...(shown < all ? [leftOut] : []),
   ]
   return wrap('', sentences.join(' '), 0)
