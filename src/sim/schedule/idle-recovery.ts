@@ -5,6 +5,7 @@
  */
 import { isClient } from '../../protocol/endpoint-ids.ts'
 import { waitingClients } from '../liveness/waiting-clients.ts'
+import type { Interruptible } from '../runner/interruptible.ts'
 import type { SimViolation } from '../runner/run-violation.ts'
 import type { ScenarioChanges, StuckRequest } from '../runner/scenario.ts'
 import { brokenRule, type RecordedRecovery, recordRecovery, withEverMoreSteps, withSteps } from './recovery-steps.ts'
@@ -17,31 +18,39 @@ const FINAL_DRAWS = 12
 const SERVICE_RULES = ['recovers', 'progress']
 
 /** Returns a schedule that breaks the same rule without the recovery's requests, or null. If they did the damage, they become its steps. */
-export function idleFormOf(failing: ScheduleInMode, mayAddSteps = true): Schedule | null {
-  const recovery = failing.mode.simulation.hasIdleRecovery === true ? recordRecovery(failing) : null
-  const violation = recovery?.violation
-  if (recovery === null || violation?.isStall !== true) return null
-  for (const schedule of idleForms(failing.schedule, recovery, violation)) {
-    if (brokenRule({ ...failing, schedule }) === violation.invariant) return schedule
-    if (!mayAddSteps) break
+export function* idleFormOf(failing: ScheduleInMode): Interruptible<Schedule | null> {
+  const stall = recordStall(failing)
+  if (stall === null) return null
+  for (const schedule of idleForms(failing.schedule, stall)) {
+    yield
+    if (brokenRule({ ...failing, schedule }) === stall.violation.invariant) return schedule
   }
   return null
 }
 
-function* idleForms(schedule: Schedule, recovery: RecordedRecovery, violation: SimViolation): Generator<Schedule> {
+type RecordedStall = RecordedRecovery & { readonly violation: SimViolation }
+
+function recordStall(failing: ScheduleInMode): RecordedStall | null {
+  const recovery = failing.mode.simulation.hasIdleRecovery === true ? recordRecovery(failing) : null
+  return recovery?.violation?.isStall === true ? { ...recovery, violation: recovery.violation } : null
+}
+
+/** The first form has no more steps than the schedule. */
+function* idleForms(schedule: Schedule, stall: RecordedStall): Generator<Schedule> {
+  const { violation, steps } = stall
   const idle = changed(schedule, { idleRecovery: 'only' })
   if (SERVICE_RULES.includes(violation.invariant)) {
-    const stuckRequest = stuckRequestOf(recovery, violation)
-    if (stuckRequest !== null) yield* withEverMoreSteps(changed(idle, { stuckRequest }), recovery.steps)
+    const stuckRequest = stuckRequestOf(stall)
+    if (stuckRequest !== null) yield* withEverMoreSteps(changed(idle, { stuckRequest }), steps)
     return
   }
   // A request that is cut off may leave a state that only another request repairs, so the forms with whole requests come first.
-  yield* [idle, withSteps(idle, untilLastAnswer(recovery.steps))]
-  yield* withEverMoreSteps(idle, recovery.steps)
+  yield* [idle, withSteps(idle, untilLastAnswer(steps))]
+  yield* withEverMoreSteps(idle, steps)
 }
 
 /** Of several clients that wait, the one that asked last is taken. The recovery phase ends at the first request that it gives up on. */
-function stuckRequestOf({ history, steps }: RecordedRecovery, { invariant, why, atUs }: SimViolation): StuckRequest | null {
+function stuckRequestOf({ history, steps, violation: { invariant, why, atUs } }: RecordedStall): StuckRequest | null {
   const [waiting] = waitingClients(history, atUs).toSorted((a, b) => b.askedUs - a.askedUs)
   if (waiting === undefined || waiting.client === undefined) return null
   const { client, code } = waiting
@@ -81,8 +90,10 @@ export function withoutFinalRequests(failing: ScheduleInMode): ScheduleInMode {
 
 /** Like `withoutFinalRequests`, and a request that is not served is the only one that the recovery sends. */
 export function withFewestRequests(failing: ScheduleInMode): ScheduleInMode {
-  const schedule = idleFormOf(failing, false)
-  return schedule === null ? failing : { ...failing, schedule }
+  const stall = recordStall(failing)
+  const [schedule] = stall === null ? [] : idleForms(failing.schedule, stall)
+  const idle = schedule && { ...failing, schedule }
+  return idle !== undefined && brokenRule(idle) === stall?.violation.invariant ? idle : failing
 }
 
 export function changed(schedule: Schedule, changes: ScenarioChanges): Schedule {

@@ -1,6 +1,6 @@
 /** Shrinks a failing schedule, or the run of a failing seed, to a short schedule that violates the same rule. */
 import { type Random, seededRandom } from '../../protocol/random.ts'
-import { runWithPauses } from '../runner/interruptible.ts'
+import { type Interruptible, runWithPauses } from '../runner/interruptible.ts'
 import type { SimViolation } from '../runner/run-violation.ts'
 import type { ScenarioChanges } from '../runner/scenario.ts'
 import { idleFormOf, withFinalRequests } from '../schedule/idle-recovery.ts'
@@ -36,6 +36,8 @@ const PAIR_REACH = 4
 const FIRST_SHARE = 0.5
 /** The work of the second shrinking is mostly the turns of the recovery phase, which cost less than the steps of a schedule. */
 const STUCK_WORK_FACTOR = 3
+/** If the second shrinking leaves more steps, the first result explains more, though its recovery phase hides some of the failure. */
+const MAX_READABLE_STEPS = 300
 /** The search ends when this many runs for each step of the trace have found no shorter one. */
 const SEARCH_RUNS_PER_STEP = 80
 /** On the fast engine a short trace gets more runs, up to a total that takes some tenths of a second. */
@@ -85,16 +87,16 @@ export async function shrinkSchedule(options: Shrinking): Promise<ShrunkSchedule
  * steps from there to the stuck state too. Returns null if there is no idle form, or if the result is no violation under final requests.
  */
 async function shrinkStuck(options: Shrinking, endMs: number): Promise<ShrunkSchedule | null> {
-  const { mode, bug, limitWork = Number.POSITIVE_INFINITY } = options
+  const { mode, bug, signal, limitWork = Number.POSITIVE_INFINITY } = options
   const leftMs = (): number => endMs - performance.now()
-  const idle = idleFormOf(options)
+  const idle = await runWithPauses(idleFormOf(options), signal)
   const first = idle && (await shrinkAsGiven({ ...options, schedule: idle, limitMs: FIRST_SHARE * leftMs() }, null))
   if (first === null) return null
-  const reaching = first.ended === 'aborted' ? null : reachingStuckState({ mode, bug, schedule: first.schedule })
+  const reaching = await runWithPauses(reachingStuckState({ mode, bug, schedule: first.schedule }), signal)
   const limits = { limitMs: leftMs(), limitWork: STUCK_WORK_FACTOR * limitWork }
   const second = reaching && (await shrinkAsGiven({ ...options, ...limits, schedule: reaching.schedule }, reaching.stuck))
   const both = second && { ...second, stepsBefore: Math.max(first.stepsBefore, second.stepsBefore), runs: first.runs + second.runs }
-  for (const shrunk of both === null ? [first] : [both, first]) {
+  for (const shrunk of both === null || both.steps > Math.max(first.steps, MAX_READABLE_STEPS) ? [first] : [both, first]) {
     const schedule = withFinalRequests({ mode, bug, schedule: shrunk.schedule }, shrunk.violation.invariant)
     const violation = schedule && violationOf({ mode, bug, schedule })
     if (schedule !== null && violation !== null) return { ...shrunk, schedule, violation }
@@ -102,10 +104,13 @@ async function shrinkStuck(options: Shrinking, endMs: number): Promise<ShrunkSch
   return null
 }
 
-function reachingStuckState(idle: ScheduleInMode): { readonly schedule: Schedule; readonly stuck: StuckState } | null {
+function* reachingStuckState(idle: ScheduleInMode): Interruptible<{ readonly schedule: Schedule; readonly stuck: StuckState } | null> {
+  yield
   const stuck = new StuckState(idle)
-  for (const schedule of withEverMoreSteps(idle.schedule, recordRecovery(idle)?.steps ?? []))
+  for (const schedule of withEverMoreSteps(idle.schedule, recordRecovery(idle)?.steps ?? [])) {
+    yield
     if (PlanRunner.of(idle.mode, idle.bug ?? 'none', schedule, stuck) !== null) return { schedule, stuck }
+  }
   return null
 }
 
