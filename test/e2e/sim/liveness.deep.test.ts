@@ -78,19 +78,19 @@ describe('the clients that lived through the faults', () => {
   it('must be served, in seeds', async () => {
     const stuck = await run('sim --mode ./server.ts --bug old-epoch --seeds 1..4 --jobs 1')
     expect(stuck.code).toBe(1)
-    expect(stuck.text).toMatch(/broke "recovers": .*though a new client is served.* waits c\d: touch.* cause /)
+    expect(stuck.text).toMatch(/broke "recovers": .*though a new client is served.* waits c\d: touch.* stuck /)
     expect((await run('sim --mode ./server.ts --seeds 1..10 --jobs 1')).code).toBe(0)
   })
 
-  it('are named with the step to blame, also in the debugger and the report', async () => {
+  it('are named with the step after which they are stuck, also in the debugger and the report', async () => {
     writeSchedule('crash.schedule', 'server.ts', '["n1"]', ...TOUCH, 'deliver n1 c1 reply 1', 'kill n1', 'restart n1', 'recover')
     const { code, text } = await run('sim --schedule crash.schedule --bug old-epoch --out crash')
     expect(code).toBe(1)
     expect(text).toMatch(/waits c1: touch.* gets no answer.* n1 receives \d+ request from c1. Its state stays the same/)
-    expect(text).toMatch(/c1 fires resend every \d+ ms.* cause step 4 \(n1 crashes\)/)
+    expect(text).toMatch(/c1 fires resend every \d+ ms.* stuck after step 4 \(n1 crashes\)/)
     expect((await run('debug crash', 'why')).text).toContain('goto 4')
     await run('report crash --out crash.html')
-    expect(readFileSync(join(folder, 'crash.html'), 'utf8')).toMatch(/<a href="#step-\d+">step 4 \(n1 crashes\)/)
+    expect(readFileSync(join(folder, 'crash.html'), 'utf8')).toMatch(/<a href="#step-\d+">after step 4 \(n1 crashes\)/)
   })
 
   it('must get an answer to the request in flight, though a new one would succeed', async () => {
@@ -98,7 +98,7 @@ describe('the clients that lived through the faults', () => {
     const { code, text } = await run('sim --schedule lost.schedule --bug silent-repeat')
     expect(code).toBe(1)
     expect(text).toContain('c1 still resends touch')
-    expect(text).toMatch(/cause the loss of what step 2 .* sends: reply to c1/)
+    expect(text).toMatch(/stuck after the loss of what step 2 .* sends: reply to c1/)
     expect((await run('sim --schedule lost.schedule')).code).toBe(0)
   })
 })
@@ -108,8 +108,8 @@ describe('a quorum', () => {
     const { code, text } = await run('sim --mode ./acks.ts --bug all --seeds 4 --minimise --save all.schedule')
     expect(code).toBe(1)
     expect(text).toMatch(/progress: 30 s after only n\d n\d are healed/)
-    expect(readFileSync(join(folder, 'all.schedule'), 'utf8')).toMatch(/\n\nrecover quorum=/)
-    expect((await run('sim --schedule all.schedule')).text).toContain('cause no step')
+    expect(readFileSync(join(folder, 'all.schedule'), 'utf8')).toMatch(/\nrecover quorum=/)
+    expect((await run('sim --schedule all.schedule')).text).toContain('stuck from the start')
     expect((await run('sim --schedule all.schedule --bug none')).code).toBe(0)
     expect((await run('sim --mode ./acks.ts --seeds 1..20 --jobs 1')).code).toBe(0)
   })

@@ -36,7 +36,7 @@ function stallOf({ waits, repeats, cause, step }: StallExplanation, trace: Trace
   const at = step === undefined ? -1 : (trace?.steps.findIndex(({ number }) => number === step) ?? -1)
   const [when = '', ...processes] = repeats
   return html`<p class="responsible"><strong>Waits:</strong> ${short(waits.join('. '))}</p>
-<p class="responsible"><strong>Cause:</strong> ${at < 0 ? short(cause) : html`<a href="#${TRACE_ID}-${at}">${short(cause)}</a>`}</p>
+<p class="responsible"><strong>Stuck:</strong> ${at < 0 ? short(cause) : html`<a href="#${TRACE_ID}-${at}">${short(cause)}</a>`}</p>
 <details class="responsible" open><summary><strong>Repeats</strong> ${short(when)}</summary><ul class="facts">${processes.map((text) => html`<li>${short(text)}</li>`)}</ul></details>`
 }
 
