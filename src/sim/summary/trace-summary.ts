@@ -46,7 +46,7 @@ export function* summariseTrace(
   yield
   const replays = conflict && Counterfactuals.of(failing, conflict.steps, maxWork)
   if (conflict === null || replays === null) return null
-  const ranked = rankSteps(conflict, { usual: usualEffects(given), late: yield* lateSteps(conflict.steps, replays) })
+  const ranked = rankSteps(conflict, { usual: yield* usualEffects(given), late: yield* lateSteps(conflict.steps, replays) })
   const operations: ConflictingOperation[] = []
   for (const operation of conflict.operations) operations.push(yield* withNeededSteps(operation, replays))
   const head = formatConflict({ ...conflict, operations })

@@ -1,11 +1,12 @@
 /**
  * Finds what the handlers of a protocol do in a run without faults. A step that does something else takes a rare path through the code,
- * which is where most mistakes are. The idea is that of spectrum-based fault localisation (Reps et al., FSE 1997).
+ * which is where most mistakes are. The idea is that of spectrum-based fault localisation.
  */
 
 import { partsOf } from '../../events/step-parts.ts'
 import type { Step, StepPart } from '../../events/step-types.ts'
 import { isClient } from '../../protocol/endpoint-ids.ts'
+import type { Interruptible } from '../runner/interruptible.ts'
 import type { ScheduleInMode } from '../schedule/saved-schedule.ts'
 import { ReplayedRun } from './replayed-run.ts'
 
@@ -13,11 +14,12 @@ import { ReplayedRun } from './replayed-run.ts'
 const DRAWS = 3
 
 /** Returns null for a built-in mode, whose steps are not divided among their handlers. */
-export function usualEffects({ mode, bug, schedule }: ScheduleInMode): ReadonlySet<string> | null {
+export function* usualEffects({ mode, bug, schedule }: ScheduleInMode): Interruptible<ReadonlySet<string> | null> {
   if (mode.simulation.showsSteps !== true) return null
   const { idleRecovery: _, ...changes } = schedule.changes ?? {}
   const usual = new Set<string>()
   for (let finalDraw = 0; finalDraw < DRAWS; finalDraw++) {
+    yield
     const calm = { seed: schedule.seed, changes: { ...changes, finalDraw }, choices: [{ does: 'recover' } as const] }
     const { described, calls } = new ReplayedRun({ mode, bug, schedule: calm })
     // The mistake may need no fault.
