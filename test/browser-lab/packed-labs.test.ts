@@ -51,3 +51,15 @@ it('warns of a show: comment that names no part of the page', async () => {
   const { notes } = await pack({ 'right.md': showing('Data, terms'), 'empty.md': showing(''), 'wrong.md': showing('data time-bar') })
   expect(notes).toEqual([expect.stringMatching(/wrong\.md:9: .*"time-bar"/)])
 })
+
+it('warns of an only: comment with a word that is no id, and of an at: comment that names no earlier step', async () => {
+  const later = '\nThen.\n```lab\n> kill n2\n```\n'
+  const directed = (comment: string): string => `${PLAIN}\nLook. <!-- ${comment} -->\n\n## Later${later}`
+  const { notes } = await pack({
+    'ids.md': directed('only: n1, c0 $first'),
+    'earlier.md': directed('at: put'),
+    'role.md': directed('only: leader'),
+    'too-early.md': directed('at: kill n2'),
+  })
+  expect(notes).toEqual([expect.stringMatching(/role\.md:9: .*"leader"/), expect.stringMatching(/too-early\.md:9: .*"kill n2"/)])
+})

@@ -13,9 +13,10 @@ import { exit } from '../../util/exit-code-table.ts'
 import { plural } from '../../util/plural.ts'
 import type { Card } from './cards.ts'
 import { challengeContent } from './challenge-card.ts'
+import { withValues } from './command-text.ts'
 import type { CardContent, Remark } from './lesson-view.ts'
 import { type RichText, richBlocks, richInline, type TextContext } from './rich-text.ts'
-import { pendingTask, shownSteps, withValues } from './shown-steps.ts'
+import { pendingTask, shownSteps } from './shown-steps.ts'
 
 type Line = readonly [tone: Remark['tone'], markdown: string]
 type Body = Partial<Omit<CardContent, 'remarks'>> & { readonly lines?: readonly Line[] }

@@ -1,7 +1,10 @@
 /** Directs the page for a lesson's card: which of its parts are in sight, and what the picture highlights. */
+import type { Variables } from '../../course/lessons/player/state.ts'
 import type { Card } from './cards.ts'
+import { withValues } from './command-text.ts'
 import type { RichText } from './rich-text.ts'
 import { hasShowComment, isDiagram, PAGE_PARTS, type PagePart, shownBy, VIEWS, type View } from './show-comment.ts'
+import { subjectComment, wordsOf } from './subject-comments.ts'
 
 const ENDPOINT = /\b[a-z]\d{1,2}\b/g
 
@@ -10,6 +13,10 @@ export interface Direction {
   readonly hidden: readonly PagePart[]
   /** The views that the latest `show:` comment has chosen. */
   readonly views: readonly View[]
+  /** The processes and clients that the picture has; empty for all. */
+  readonly only: readonly string[]
+  /** The picture has the panels whose title contains one of these texts, in lower case; empty for all. */
+  readonly panels: readonly string[]
   /** The ids in the card's text, and its bold words in the singular, some of which are roles. */
   readonly named: readonly string[]
   /** Whether the text is about the panel with the nodes' data. */
@@ -30,6 +37,16 @@ export function hiddenParts(cards: readonly Card[], index: number): readonly Pag
 export function viewsOf(cards: readonly Card[], index: number): readonly View[] {
   const words = shownBy(cards.slice(0, index + 1).findLast(({ passage }) => hasShowComment(passage))?.passage ?? '')
   return VIEWS.filter((view) => words.includes(view))
+}
+
+/** An `only:` or `panels:` comment holds until the next of its kind. */
+export function subjectOf(cards: readonly Card[], index: number, variables: Variables): Pick<Direction, 'only' | 'panels'> {
+  const latest = (kind: 'only' | 'panels'): string => {
+    const texts = cards.slice(0, index + 1).flatMap(({ passage }) => subjectComment(kind, passage) ?? [])
+    return withValues(texts.at(-1) ?? '', variables).toLowerCase()
+  }
+  const titles = latest('panels').split(',')
+  return { only: wordsOf(latest('only')), panels: titles.map((title) => title.trim()).filter(Boolean) }
 }
 
 /**

@@ -3,6 +3,7 @@ import { type MarkdownBlock, readBlocks } from '../../util/markdown/block-parser
 import { splitLines } from '../../util/markdown/front-matter.ts'
 import { takeDefinitions } from '../../util/markdown/inline-parser.ts'
 import { hasShowComment } from './show-comment.ts'
+import { hasSubjectComment } from './subject-comments.ts'
 
 /** Two paragraphs share a passage if each has at most this many characters, which is two lines on a phone. */
 const SHORT_PARAGRAPH = 100
@@ -33,7 +34,7 @@ function continues(passage: readonly MarkdownBlock[], block: MarkdownBlock): boo
   if (passage.length > 1 || last?.kind !== 'paragraph' || block.kind !== 'paragraph') return false
   // A figure needs most of the panel's height, so it shares a passage only with a short introduction.
   if (last.text.includes('![') || (block.text.includes('![') && !last.text.endsWith(':'))) return false
-  // A paragraph that introduces a part of the page must not bring it onto the card before.
-  if (hasShowComment(block.text)) return false
+  // A paragraph that directs the picture must not change that of the card before.
+  if (hasShowComment(block.text) || hasSubjectComment(block.text)) return false
   return Math.max(last.text.length, block.text.length) <= SHORT_PARAGRAPH
 }

@@ -1,15 +1,26 @@
-/** Chooses the line of a block at whose moment the picture rests once the block has run. */
+/** Chooses the line at whose moment a card's picture rests once its step has run. */
 import { initialSteps } from '../../course/lessons/player/reducer.ts'
 import { groupSteps } from '../../course/lessons/player/step-display.ts'
 import type { ParsedCommand } from '../../lab/language/command-ast.ts'
-import type { LabBlock, LabStep } from '../../lab/language/lab-file/lab-file-types.ts'
+import type { LabBlock, LabPart, LabStep } from '../../lab/language/lab-file/lab-file-types.ts'
 import { prepares } from './brief-steps.ts'
+import type { Card } from './cards.ts'
 import type { LineId } from './lesson-view.ts'
 import { lineIdOf } from './shown-steps.ts'
+import { stepNamedBy, subjectComment } from './subject-comments.ts'
+
+/** Returns the line that the card's `at:` comment names, on this card or an earlier one. */
+export function namedLineOf({ kind, at, passage }: Card, parts: readonly LabPart[]): LineId | null {
+  const named = stepNamedBy(subjectComment('at', passage) ?? '', parts.slice(0, kind === 'block' ? at + 1 : at))
+  return named === undefined ? null : lineOfStep(named.block, named.step)
+}
 
 /** Returns null if the picture rests at the block's end. */
 export function restingLineOf(block: LabBlock): LineId | null {
-  const step = block.steps.findLast(({ rests }) => rests) ?? stepBeforeTidyingUp(block.steps)
+  return lineOfStep(block, block.steps.findLast(({ rests }) => rests) ?? stepBeforeTidyingUp(block.steps))
+}
+
+function lineOfStep(block: LabBlock, step: LabStep | undefined): LineId | null {
   const group = groupSteps(initialSteps(block), false).find((steps) => steps.some(({ line }) => line === step?.line))
   return group === undefined ? null : lineIdOf(group)
 }

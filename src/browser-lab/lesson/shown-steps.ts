@@ -5,14 +5,9 @@ import type { BlockProgress, PlayState, StepProgress, Variables } from '../../co
 import { groupSteps, isCheckStep, shortAnswerOf } from '../../course/lessons/player/step-display.ts'
 import type { LabBlock } from '../../lab/language/lab-file/lab-file-types.ts'
 import { briefAnswerOf, isHousekeeping } from './brief-steps.ts'
-import { withoutTimeout } from './command-text.ts'
+import { withoutTimeout, withValues } from './command-text.ts'
 import type { LineId, ShownStep } from './lesson-view.ts'
 import type { RichText } from './rich-text.ts'
-
-/** A `$` that names no variable stays as it is. */
-export function withValues(text: string, variables: Variables): string {
-  return text.replace(/\$([A-Za-z_]\w*)/g, (reference, name: string) => variables.get(name) ?? reference)
-}
 
 /** A timeout matters to the student only if it expires. */
 export function shownCommand({ command, facts, variables }: StepProgress, current: Variables): string {

@@ -10,9 +10,9 @@ import { type CourseWeek, formatIndex, INDEX_FILE, type ListedLesson, readCourse
 import { modeTable } from '../../modes/mode-table.ts'
 import { packageVersion } from '../../package.ts'
 import { isFolder } from '../../util/io/make-folder.ts'
-import { SHOW_WORDS, unknownParts } from '../lesson/show-comment.ts'
 import { whyNotCommand, whyNotMode, whyNotNodes } from '../run/page-rules.ts'
 import { LIMITS } from '../run/recording.ts'
+import { directionMistakes } from './direction-mistakes.ts'
 import { formatFigureWarning, type PackedFigures, packFigures } from './packed-figures.ts'
 import type { PageContent } from './page-content.ts'
 
@@ -48,9 +48,7 @@ export async function packLabs(paths: readonly string[], note: (text: string) =>
   const lessons = packed.map(({ lesson }) => lesson.name)
   for (const { source } of packed.filter(({ source }) => !isBlank && bundledLabName(resolve(source.file)) === null && hasSolutions(source)))
     note(`${source.file}: anyone can read its solutions and hidden checks in the page. For students, add --blank`)
-  for (const { source } of packed)
-    for (const { line, word } of unknownParts(source.text))
-      note(`${source.file}:${line}: this "show:" comment names "${word}", which is no part of the page. Use ${SHOW_WORDS.join(', ')}`)
+  for (const { source } of packed) for (const { line, why } of directionMistakes(source)) note(`${source.file}:${line}: ${why}`)
   const textOf = (source: LabSource): string => (isBlank && todoFences(source.text).length > 0 ? makeHandout(source.text) : source.text)
   const texts = packed.map(({ lesson, source }) => ({ lesson: lesson.name, file: source.file, text: textOf(source) }))
   const { figures, warnings } = packFigures(texts, paths.filter(isFolder))

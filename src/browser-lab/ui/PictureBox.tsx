@@ -12,6 +12,7 @@ import { hasRun, hiddenPartsOf, viewsOf } from './shown-lab.ts'
 import { useClient, useLab } from './use-lab.ts'
 
 const NO_HIGHLIGHTS = { named: [], namesData: false }
+const NO_SUBJECT = { only: [], panels: [] }
 
 export function PictureBox(): JSX.Element {
   const views = useLab(viewsOf)
@@ -29,8 +30,10 @@ function ClusterView(): JSX.Element | null {
   const { scene, moment } = useLab((state) => ({ scene: state.scene, moment: state.moment }))
   const { lesson, isAlone } = useLab((state) => ({ lesson: state.lesson, isAlone: state.isPictureAlone }))
   const hidden = useLab(hiddenPartsOf)
+  const showsAll = useLab((state) => state.showsAll)
   // A highlight points at words of the card, which "Picture only" hides.
-  const direction = lesson === null ? undefined : { ...lesson.direction, hidden, ...(isAlone && NO_HIGHLIGHTS) }
+  const direction =
+    lesson === null ? undefined : { ...lesson.direction, hidden, ...(isAlone && NO_HIGHLIGHTS), ...(showsAll && NO_SUBJECT) }
   const lines = useMemo(() => (lesson !== null && isAlone ? linesOfPicture(lesson, FOOTER_LINES) : undefined), [lesson, isAlone])
   const shown = useRef<{ readonly scene: PictureScene; readonly moment: Moment } | null>(null)
   const submit = useCallback((...lines: readonly string[]) => client.submit(...lines), [client])

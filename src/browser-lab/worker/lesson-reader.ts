@@ -13,11 +13,11 @@ import { contentOf, headingOf } from '../lesson/card-content.ts'
 import { inputTowards } from '../lesson/card-jump.ts'
 import { type Card, cardsOf, frontierOf, latestActionOf } from '../lesson/cards.ts'
 import { challengeButtons, showsEffect } from '../lesson/challenge-card.ts'
-import { diagramStartOf, hiddenParts, namesData, namesIn, viewsOf } from '../lesson/direction.ts'
+import { diagramStartOf, hiddenParts, namesData, namesIn, subjectOf, viewsOf } from '../lesson/direction.ts'
 import { AFTER_STEP_MS } from '../lesson/lesson-clock.ts'
 import type { LessonButton, LessonMotion, LessonView, LineId, OwnCommand, ReaderMove } from '../lesson/lesson-view.ts'
 import { playerButtons } from '../lesson/player-buttons.ts'
-import { restingLineOf } from '../lesson/resting-line.ts'
+import { namedLineOf, restingLineOf } from '../lesson/resting-line.ts'
 import { type Input, TICK_MS } from '../run/recording.ts'
 import { LineMoments } from './line-moments.ts'
 import type { Playhead, Still } from './playhead.ts'
@@ -169,6 +169,7 @@ export class LessonReader {
       direction: {
         hidden: hiddenParts(this.#cards, this.#index),
         views: viewsOf(this.#cards, this.#index),
+        ...subjectOf(this.#cards, this.#index, state.variables),
         named: state.game === undefined ? namesIn([...content.text, ...(content.question?.text ?? [])]) : [],
         namesData: namesData(card),
         wantsModeView,
@@ -204,12 +205,14 @@ export class LessonReader {
   /** A block that has failed rests at its failure, and the student's own command shows its effect. */
   get #restingLine(): LineId | null {
     const { lesson, blocks, game } = this.#state
-    // The answer to a question keeps the picture of the block that has shown it.
-    const card = this.#cards.findLast(({ kind }, index) => index <= this.#index && kind !== 'feedback')
-    if (game !== undefined || card?.kind !== 'block' || blocks.get(card.at)?.status !== 'passed') return null
-    const endedMs = this.#moments.endedMs(card.at)
+    const cards = this.#cards.slice(0, this.#index + 1)
+    const latest = cards.findLast(({ kind, at }) => kind === 'block' && blocks.has(at))
+    if (game !== undefined || latest === undefined || blocks.get(latest.at)?.status !== 'passed') return null
+    const endedMs = this.#moments.endedMs(latest.at)
     if (endedMs === undefined || this.#playhead.atMs > endedMs + AT_REST_MS) return null
-    return restingLineOf(lesson.parts[card.at] as LabBlock)
+    // The answer to a question keeps the picture of the block that has shown it.
+    const card = cards.findLast(({ kind }) => kind !== 'feedback') ?? latest
+    return namedLineOf(card, lesson.parts) ?? (card === latest ? restingLineOf(lesson.parts[card.at] as LabBlock) : null)
   }
 
   #turnTo(index: number): void {

@@ -12,6 +12,7 @@ import type { ShownStep } from '../../lesson/lesson-view.ts'
 import type { Moment, PictureScene } from '../../messages.ts'
 import { clientsOf } from './answers.ts'
 import { useReducedMotion, useSize } from './browser-state.ts'
+import { isOfSubject, sceneOfSubject } from './card-subject.ts'
 import { clientLinesOf, withoutContexts } from './client-look.ts'
 import type { Size } from './geometry.ts'
 import { crampedFrameOf, frameOf, hasMainContent, isCramped, panelKindOf, panelRowsOf } from './layout/frame.ts'
@@ -52,7 +53,11 @@ export function Picture(props: PictureProps): JSX.Element {
   const box = useRef<HTMLDivElement>(null)
   const size = useSize(box)
   const hidesClocks = props.direction?.hidden.includes('clocks') === true
-  const scene = useMemo(() => (hidesClocks ? withoutContexts(props.scene) : props.scene), [props.scene, hidesClocks])
+  const { only = NOBODY, panels = NOBODY } = props.direction ?? {}
+  const scene = useMemo(
+    () => sceneOfSubject(hidesClocks ? withoutContexts(props.scene) : props.scene, { only, panels }),
+    [props.scene, hidesClocks, only, panels],
+  )
   const { caption, mistake } = props.scene.picture ?? {}
   return (
     <div class="picture">
@@ -84,7 +89,8 @@ function SizedPicture({
   else animation.show(scene, moment)
 
   const [prefersData, setPrefersData] = useState(false)
-  const kind = direction?.hidden.includes('data') ? 'none' : panelKindOf(scene, direction?.wantsModeView)
+  const lacksNamedPanel = direction !== undefined && direction.panels.length > 0 && scene.picture?.panels?.length === 0
+  const kind = direction?.hidden.includes('data') || lacksNamedPanel ? 'none' : panelKindOf(scene, direction?.wantsModeView)
   const namesData = direction?.namesData === true
   const showsQuorums = direction?.views.includes('quorums') === true
   const isAboutData = namesData || (!showsQuorums && (direction?.wantsData === true || hasMainContent(scene, kind)))
@@ -94,15 +100,17 @@ function SizedPicture({
   const hasLines = lines !== undefined && !isCramped(size)
   const hasAnswers = direction === undefined || chosen !== null
 
+  const only = direction?.only ?? NOBODY
   const clients = useRef<{ readonly ids: readonly EndpointId[]; readonly atNs: number }>({ ids: [], atNs: 0 })
   const { frame, seats, arrangement } = useMemo(() => {
     // An earlier time means a new cluster, or a moment before some of the clients appeared.
     const ids = clientsOf(scene.nowNs < clients.current.atNs ? [] : clients.current.ids, scene)
     clients.current = { ids, atNs: scene.nowNs }
     const frame = isCramped(size) ? crampedFrameOf(size, hasAnswers) : frameOf(size, kind, panelRowsOf(scene), { hasAnswers, hasLines })
-    const seats = seatingOf(scene, ofProof?.filter(isClient) ?? ids, frame.stage, frame.em, clientLinesOf(scene))
+    const seated = ofProof?.filter(isClient) ?? ids.filter((id) => isOfSubject(id, { only }))
+    const seats = seatingOf(scene, seated, frame.stage, frame.em, clientLinesOf(scene))
     return { frame, seats, arrangement: [kind === 'none', ...separatedSides(scene)].join('|') }
-  }, [scene, size, kind, hasAnswers, hasLines, ofProof])
+  }, [scene, size, kind, hasAnswers, hasLines, ofProof, only])
   const seating = useGlide(seats, arrangement, isStill)
   const named = ofProof ?? direction?.named ?? NOBODY
 
