@@ -106,7 +106,9 @@ function SizedPicture({
     // An earlier time means a new cluster, or a moment before some of the clients appeared.
     const ids = clientsOf(scene.nowNs < clients.current.atNs ? [] : clients.current.ids, scene)
     clients.current = { ids, atNs: scene.nowNs }
-    const frame = isCramped(size) ? crampedFrameOf(size, hasAnswers) : frameOf(size, kind, panelRowsOf(scene), { hasAnswers, hasLines })
+    const frame = isCramped(size)
+      ? crampedFrameOf(size, hasAnswers, kind)
+      : frameOf(size, kind, panelRowsOf(scene), { hasAnswers, hasLines })
     const seated = ofProof?.filter(isClient) ?? ids.filter((id) => isOfSubject(id, { only }))
     const seats = seatingOf(scene, seated, frame.stage, frame.em, clientLinesOf(scene))
     return { frame, seats, arrangement: [kind === 'none', ...separatedSides(scene)].join('|') }

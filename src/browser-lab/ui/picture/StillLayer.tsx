@@ -9,6 +9,7 @@ import { Captions } from './cluster/Captions.tsx'
 import { Links } from './cluster/Links.tsx'
 import { Nodes } from './cluster/Nodes.tsx'
 import { QuorumLabels, QuorumOutlines } from './cluster/Quorums.tsx'
+import { ServerStrip } from './cluster/ServerStrip.tsx'
 import type { Box, Point } from './geometry.ts'
 import { layOutCaptions } from './labels/caption-layout.ts'
 import { Room } from './labels/room.ts'
@@ -43,10 +44,13 @@ export interface StillLayerProps extends Margins {
 }
 
 export function StillLayer(props: StillLayerProps): JSX.Element {
-  const { scene, frame, seating, kind, namesData, hasTabs, showsCluster, hasAnswers, isReadOnly, chosen, run } = props
+  const { scene, frame, seating, kind, named, namesData, hasTabs, showsCluster, hasAnswers, isReadOnly, chosen, open, run } = props
   return (
     <>
       {showsCluster && <Cluster {...props} />}
+      {!showsCluster && frame.panel.y > 0 && (
+        <ServerStrip scene={scene} size={{ width: frame.panel.width, height: frame.panel.y }} em={frame.em} named={named} open={open} />
+      )}
       {showsCluster && hasAnswers && !isReadOnly && (
         <div class="answers" style={placeAt(frame.answers)}>
           {chosen === null ? <Answers scene={scene} /> : <PartitionBar scene={scene} chosen={chosen} run={run} />}

@@ -30,6 +30,11 @@ const MIN_STAGE_EM = 17
 const ANSWERS_EM = 3.4
 const FOOTER_EM = { usual: 2.5, withLines: 5.9 }
 const MIN_FOOTER_PX = 38
+const STRIP_PX = 50
+/** A lower panel needs all its room. */
+const MIN_PANEL_BELOW_STRIP_PX = 160
+/** The other panels have a row or a mark for each server. */
+const PANELS_WITH_STRIP: readonly PanelKind[] = ['own', 'main', 'tasks', 'drawn']
 /** The share of the width that a panel beside the cluster gets. */
 const PANEL_SHARES: Partial<Record<PanelKind, number>> = { main: 0.6, drawn: 0.5, tasks: 0.5, logs: 0.42, ring: 0.42 }
 
@@ -55,17 +60,18 @@ export function isCramped({ width, height }: Size): boolean {
   return width < 560 && height < 380
 }
 
-/** Fills a cramped box with the cluster or with the panel. */
-export function crampedFrameOf({ width, height }: Size, hasAnswers: boolean): Frame {
+/** Fills a cramped box with the cluster or with the panel. The room above the panel is for a strip with the servers. */
+export function crampedFrameOf({ width, height }: Size, hasAnswers: boolean, kind: PanelKind): Frame {
   const footer = { x: 0, y: height - MIN_FOOTER_PX, width, height: MIN_FOOTER_PX }
   const answers = { x: 0, y: footer.y - ANSWERS_EM * MIN_EM, width, height: ANSWERS_EM * MIN_EM }
   const stage = { x: 0, y: 0, width, height: hasAnswers ? answers.y : footer.y + 4 }
+  const stripHeight = PANELS_WITH_STRIP.includes(kind) && footer.y - STRIP_PX >= MIN_PANEL_BELOW_STRIP_PX ? STRIP_PX : 0
   // A lower stage keeps its proportions, so that the nodes do not overlap.
   return {
     em: Math.min(MIN_EM, stage.height / MIN_STAGE_EM),
     stage,
     answers,
-    panel: { ...stage, height: footer.y },
+    panel: { x: 0, y: stripHeight, width, height: footer.y - stripHeight },
     footer,
     isPanelBeside: false,
   }

@@ -16,8 +16,11 @@ import { Versions } from './Versions.tsx'
 
 const MONOSPACE_WIDTH = 0.61
 const MIN_FONT_PX = 10.5
-/** How much the font of a panel may grow to fill its room. The other panels size their content themselves. */
-const MAX_FONT_SCALES: Partial<Record<PanelKind, number>> = { main: 1.75, versions: 1.25, own: 1 }
+/**
+ * How much the font of a panel may grow to fill its room. Most content fits at this size, so the font rarely changes from card to card.
+ * The other panels size their content themselves.
+ */
+const MAX_FONT_SCALES: Partial<Record<PanelKind, number>> = { main: 1.25, versions: 1.25, own: 1 }
 
 interface PanelProps {
   readonly scene: PictureScene
