@@ -2,7 +2,7 @@
 import { labelFaults } from './label-faults.ts'
 
 export const LAPTOP = { width: 1366, height: 768 }
-const PHONE = { width: 390, height: 664 }
+export const PHONE = { width: 390, height: 664 }
 
 async function faultsAt(page, viewport) {
   await page.setViewportSize(viewport)

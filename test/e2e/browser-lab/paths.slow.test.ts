@@ -1,21 +1,23 @@
-/** Looks at each card of the two paths, on a laptop and on a phone. */
+/** Looks at each card of the directed lessons, on a laptop and on a phone. */
 import { readFileSync } from 'node:fs'
 import { beforeAll, expect, it } from 'vitest'
 import { FIRST_PATH, SECOND_PATH } from '../../../src/course/lessons/paths.ts'
 import { describeInChromium } from '../chromium.ts'
+import { watchBrokenTexts } from './broken-texts.ts'
 import { opened, writePage } from './built-page.ts'
-import { cardFaults, LAPTOP } from './card-faults.ts'
+import { cardFaults, LAPTOP, PHONE } from './card-faults.ts'
+import { DIRECTED_LESSONS } from './directed-lessons.ts'
 import { labelFaults } from './label-faults.ts'
 import { takeLesson } from './lesson-student.ts'
-import { button, CALM, TEST_MS } from './page-actions.ts'
+import { button, CALM, POLL, shows, TEST_MS } from './page-actions.ts'
 
 const untilCard = (page, index) =>
   takeLesson(page, { onCard: (main) => main === 'next' && page.evaluate((at) => splitbrain.state.lesson.index >= at, index) })
 const leftOf = async (page, selector) => (await page.locator(selector).boundingBox()).x
 
-const LESSONS = [...FIRST_PATH.lessons, ...SECOND_PATH.lessons]
+const LESSONS = [...new Set([...FIRST_PATH.lessons, ...SECOND_PATH.lessons, ...DIRECTED_LESSONS])]
 
-describeInChromium('the two paths', (visit) => {
+describeInChromium('the directed lessons', (visit) => {
   let url: string
   beforeAll(async () => {
     url = await writePage(LESSONS)
@@ -25,19 +27,23 @@ describeInChromium('the two paths', (visit) => {
   for (const name of LESSONS)
     it(`${name} has no label that is cut, too small or overlapping`, { timeout: TEST_MS, tags: name === LESSONS[0] ? [] : ['deep'] }, () =>
       inLesson(name, async (page) => {
+        await shows(page, '.picture-box svg')
+        await page.evaluate(watchBrokenTexts)
         const faults = []
         const onCard = async (main) => {
           if (main === 'next') faults.push(...(await cardFaults(page)))
         }
         expect(await takeLesson(page, { onCard })).toMatchObject({ passed: true })
-        expect(faults).toEqual([])
+        expect([...faults, ...(await page.evaluate(() => brokenTexts()))]).toEqual([])
       }),
     )
 
   it('is measured by a check that finds each kind of fault', { timeout: TEST_MS }, () =>
     inLesson(FIRST_PATH.lessons[0], async (page) => {
       await untilCard(page, 0)
+      await page.evaluate(watchBrokenTexts)
       await page.evaluate(() => {
+        document.querySelector('.wire').setAttribute('data-x', 'NaN')
         const [first, second, third, fourth] = document.querySelectorAll('.caption text')
         first.textContent = 'a very lo…'
         second.setAttribute('font-size', '8')
@@ -45,6 +51,7 @@ describeInChromium('the two paths', (visit) => {
       })
       const { faults } = await page.evaluate(labelFaults)
       expect(faults.map((fault) => fault.split(':')[0])).toEqual(['cut', '8.0 px', 'overlap'])
+      expect(await page.evaluate(() => brokenTexts())).toEqual(['card 1: NaN'])
     }),
   )
 
@@ -79,6 +86,21 @@ describeInChromium('the two paths', (visit) => {
       await button(page, 'Show all controls').click()
       await page.locator('.time-bar').waitFor()
       await page.locator('[data-log=n1]').waitFor()
+    }),
+  )
+
+  it('leaves out the processes that a card does not name, and keeps the others above a panel on a phone', { timeout: TEST_MS }, () =>
+    inLesson('mapreduce/count', async (page) => {
+      const idsIn = (selector) => page.locator(`${selector} [data-node]`).evaluateAll((all) => all.map(({ dataset }) => dataset.node))
+      await untilCard(page, 2)
+      expect(await idsIn('.cluster')).toEqual(['n1', 'n2', 'n3', 'n4', 'n5', 'q0'])
+      await button(page, 'Show all controls').click()
+      await expect.poll(() => idsIn('.cluster'), POLL).toContain('b0')
+      await page.reload()
+      await page.setViewportSize(PHONE)
+      await shows(page, '.strip')
+      expect(await idsIn('.strip')).toEqual(['n1', 'n2', 'n3', 'n4', 'n5', 'q0'])
+      await page.locator('.panel').first().waitFor()
     }),
   )
 
