@@ -3,7 +3,6 @@ import { join } from 'node:path'
 import type { LabSource } from '../../../lab/suites/lab-loader.ts'
 import { ciSliceOf } from '../../../util/ci-slice.ts'
 import { messageOf } from '../../../util/error-message.ts'
-import { shellQuote } from '../../../util/io/command-hint.ts'
 import { plural } from '../../../util/plural.ts'
 import type { LessonProgress } from '../../lessons/progress-store.ts'
 import type { Marker } from '../mark-class.ts'
@@ -13,6 +12,7 @@ import type { StudentFile } from '../submissions/class-work.ts'
 import { findLinks, hasInput, lessonOfLink } from '../submissions/link-finder.ts'
 import { fingerprintsOf } from '../submissions/work-fingerprint.ts'
 import { inTemporaryFolder } from '../temporary-folder.ts'
+import { NO_LINK, whyNoLink } from './missing-link.ts'
 
 export interface PlayedLesson {
   readonly progress: LessonProgress
@@ -35,8 +35,6 @@ interface Outcome {
   readonly text: string
   readonly prediction: string
 }
-
-const NO_LINK = 'it has no link to a run of this lesson. A download has only the commands, so ask for the link from "Hand in"'
 
 /** `names` are those that the lesson may have in a link. */
 export function lessonMarker(
@@ -84,13 +82,6 @@ export function lessonMarker(
         }
       }),
   }
-}
-
-function whyNoLink(otherRuns: readonly string[]): string {
-  const [name] = otherRuns.flatMap((link) => lessonOfLink(link) ?? [])
-  return name === undefined
-    ? NO_LINK
-    : `the link is of another lab. If your page has this lesson under that name, add --lesson ${shellQuote(name)}`
 }
 
 function undecided(text: string): Outcome {
