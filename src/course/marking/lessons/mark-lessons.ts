@@ -47,9 +47,9 @@ export function lessonMarker(
   const all = files.map((file) => ({ ...file, ...fingerprintsOf(source.text, file, names) }))
   const judge = async ({ content }: StudentFile, baseDir: string): Promise<Outcome> => {
     if (!content.ok) return undecided(content.why)
-    const runs = findLinks(content.text).filter((link) => hasInput(link) && !findLinks(source.text).includes(link))
-    const own = runs.filter((link) => names.includes(lessonOfLink(link) ?? ''))
-    if (own.length === 0) return undecided(whyNoLink(runs))
+    const links = findLinks(content.text).filter((link) => !findLinks(source.text).includes(link))
+    const own = links.filter((link) => hasInput(link) && names.includes(lessonOfLink(link) ?? ''))
+    if (own.length === 0) return undecided(whyNoLink(links, names))
     const outcomes: Outcome[] = []
     for (const fragment of own) {
       const outcome = await replay({ fragment, file: source.file, baseDir }, signal).then(outcomeOf, (error) => undecided(messageOf(error)))
