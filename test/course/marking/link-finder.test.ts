@@ -3,6 +3,7 @@ import { expect, it } from 'vitest'
 import { linkOf } from '../../../src/browser-lab/run/link.ts'
 import { findLinks } from '../../../src/course/marking/submissions/link-finder.ts'
 
+const redirectTo = (url) => `https://safe.example/?url=${encodeURIComponent(url)}&data=05`
 const surroundings = [
   (url) => `See ${url}.`,
   (url) => `<${url}>\r\n`,
@@ -11,6 +12,9 @@ const surroundings = [
   (url) => `<a href="${url.replaceAll('&', '&amp;')}">mine</a>`,
   (url) => url.replaceAll('&', '&#38;'),
   (url) => url.replace(/[&_*]/g, '\\$&'),
+  (url) => url.replace('#', '%23'),
+  (url) => `<a href="${redirectTo(url).replaceAll('&', '&amp;')}">${url}</a>`,
+  (url) => redirectTo(redirectTo(url)),
 ]
 
 it('finds any link exactly once, whatever surrounds it', () => {
@@ -21,6 +25,11 @@ it('finds any link exactly once, whatever surrounds it', () => {
     expect(findLinks(surround(`https://example.org/lab.html#${link}`))).toEqual([link])
   })
   fc.assert(property, { numRuns: 300 })
+})
+
+it('leaves a command alone that looks like an encoded link', () => {
+  const link = 'lesson=a&do=0:put+x+%23lesson%3Db&hash=0123456789abcdef'
+  expect([findLinks(`x#${link}`), findLinks(`x%23${link}`), findLinks(redirectTo(`x#${link}`))]).toEqual([[link], [link], [link]])
 })
 
 it('ends a link without a run before the punctuation', () => {

@@ -8,7 +8,7 @@ import { sanitiseLine } from '../mark-row.ts'
 import { normaliseProse } from './autocorrect-repair.ts'
 import { type ClassWork, distributeWork } from './class-work.ts'
 import type { SubmissionFile } from './file-discovery.ts'
-import { findLinks, hasRun, lessonOfLink } from './link-finder.ts'
+import { findLinks, hasRun, hasUnreadableLink, lessonOfLink } from './link-finder.ts'
 import { groupByStudent, plainStemOf, type Student } from './student-grouping.ts'
 import { countFilledTodos } from './upload-choice.ts'
 
@@ -42,23 +42,27 @@ export function sortClassWork(
     students,
     keys.map((key) => ({ name: key.name, fitOf: (file) => matches.get(file)?.fits.get(key) ?? 0 })),
   )
-  const ofLinks = students.flatMap(({ files: own }) =>
-    unmatchedLinkWarnings(
-      own.flatMap((file) => matches.get(file) ?? []),
-      keys,
-    ),
-  )
+  const ofLinks = students.flatMap(({ files: own }) => unmatchedLinkWarnings(own, matches, keys))
   return { ...work, warnings: [...work.warnings, ...new Set(ofLinks)] }
 }
 
-/** Takes the files of one student. If a lab is missing, a link that is passed over may have the earlier name of its key. */
-function unmatchedLinkWarnings(matches: readonly LabMatch[], keys: readonly AssignmentKey[]): string[] {
-  const missing = keys.filter((key) => !matches.some(({ fits }) => fits.has(key)))
+/** Takes the files of one student. If a lab is missing, a link that is passed over may be meant for it. */
+function unmatchedLinkWarnings(
+  files: readonly SubmissionFile[],
+  matches: ReadonlyMap<SubmissionFile, LabMatch>,
+  keys: readonly AssignmentKey[],
+): string[] {
+  if (keys.every((key) => files.some((file) => matches.get(file)?.fits.has(key)))) return []
   // A file that fits no key has a warning or rows of its own.
-  const lessons = matches.flatMap(({ fits, otherLessons }) => (fits.size === 0 || missing.length === 0 ? [] : otherLessons))
-  return lessons.map(
-    (lesson) => `links to ${sanitiseLine(lesson)} were not marked, since no answer key has that name. If you have renamed it, undo that`,
-  )
+  const fitting = files.filter((file) => (matches.get(file)?.fits.size ?? 0) > 0)
+  const lessons = fitting.flatMap((file) => matches.get(file)?.otherLessons ?? [])
+  const damaged = fitting.filter(({ content }) => content.ok && hasUnreadableLink(content.text))
+  return [
+    ...lessons.map(
+      (lesson) => `links to ${sanitiseLine(lesson)} were not marked, since no answer key has that name. If you have renamed it, undo that`,
+    ),
+    ...damaged.map(({ file }) => `${sanitiseLine(file)} has a link that cannot be read. Ask for it as the page gave it, in a text file`),
+  ]
 }
 
 function matchLabs(
