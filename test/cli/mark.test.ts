@@ -5,6 +5,7 @@ import { csvParse } from 'd3-dsv'
 import { expect, it } from 'vitest'
 import type { CliModules } from '../../src/cli/lazy-modules.ts'
 import { main } from '../../src/cli/main.ts'
+import { hostWarnings } from '../../src/course/marking/host-warnings.ts'
 import type { MarkRow } from '../../src/course/marking/mark-row.ts'
 import type { MarkResult, StudentMarked } from '../../src/course/marking/marking-types.ts'
 import { packageVersion } from '../../src/package.ts'
@@ -44,8 +45,8 @@ async function cli(argv: readonly string[], result: Partial<MarkResult> = {}, me
   }
   const test = testContext(rooms)
   const code = await main(['mark', ...argv], test.context)
-  // smoke/macos.test.ts tests the warning that each marking gets on macOS.
-  const stderr = process.platform === 'darwin' ? test.stderr.replace(/^warning: on macOS.*\n/m, '') : test.stderr
+  // The warnings about the machine depend on where the tests run, and have tests of their own.
+  const stderr = hostWarnings().reduce((text, warning) => text.replace(`warning: ${warning}\n`, ''), test.stderr)
   return { code, stdout: test.stdout, stderr, asked }
 }
 

@@ -1,5 +1,6 @@
 /** `splitbrain mark --gradescope` and `--classroom50`: marks one student's upload, and writes the platform's result. */
 import { dirname, resolve, sep } from 'node:path'
+import { hostWarnings } from '../../course/marking/host-warnings.ts'
 import type { MarkRequest } from '../../course/marking/marking-types.ts'
 import { classroom50Result, releaseBody } from '../../course/marking/platforms/classroom50.ts'
 import { type Feedback, feedbackOf, visibleText } from '../../course/marking/platforms/feedback.ts'
@@ -38,6 +39,7 @@ export async function markForPlatform(context: CliContext, solutions: readonly s
   }
   // This result stays if the key is wrong or this process is killed. The error goes to standard error, since it may quote the key.
   write(NO_MARKS)
+  for (const warning of hostWarnings()) printLines(context.stderr, [`warning: ${warning}`])
 
   const memoryMb = flags.memory ?? (gradescope === undefined ? undefined : GRADESCOPE_MEMORY_MB)
   const request: MarkRequest = {

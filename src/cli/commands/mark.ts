@@ -7,6 +7,7 @@ import { formatPlatformTotals } from '../../course/marking/csv/platform-totals.t
 import { formatTotalsCsv } from '../../course/marking/csv/totals.ts'
 import { type CsvDialect, SEPARATORS } from '../../course/marking/csv/writer.ts'
 import { makeHandout } from '../../course/marking/handout.ts'
+import { hostWarnings } from '../../course/marking/host-warnings.ts'
 import type { MarkRequest, StudentMarked } from '../../course/marking/marking-types.ts'
 import { formatChangedTotals, formatMarksTable, formatStudentResult, formatTotalsTable } from '../../course/marking/terminal-output.ts'
 import { folderFlagFor } from '../../lab/run/recording/run-folder.ts'
@@ -15,7 +16,6 @@ import { combineExitCodes } from '../../report/exit-codes.ts'
 import { attempt } from '../../util/attempt.ts'
 import { exit } from '../../util/exit-code-table.ts'
 import { commandHint, shellQuote } from '../../util/io/command-hint.ts'
-import { MARKING_WARNING } from '../../util/io/macos.ts'
 import { type CliContext, fitToTerminal, printLines, withStopSignal } from '../context.ts'
 import type { MarkFlags } from '../flags/mark-flags.ts'
 import { baseDirOption } from '../flags/shared-flags.ts'
@@ -57,7 +57,7 @@ export async function markCommand(baseContext: CliContext, solutions: readonly s
   if (totals !== undefined && flags.shard !== undefined)
     throw new UsageError('a shard has only some of the marks. Join the tables, and then mark into the joined table with --totals')
   checkWritable(totals === undefined ? [csv] : [csv, totals])
-  if (MARKING_WARNING !== null) printLines(baseContext.stderr, [`warning: ${MARKING_WARNING}`])
+  for (const warning of hostWarnings()) printLines(baseContext.stderr, [`warning: ${warning}`])
   const isStdoutData = csv === '-' || totals === '-'
   const progress = new ProgressLine(baseContext, isStdoutData)
   const { context } = progress

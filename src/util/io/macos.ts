@@ -10,11 +10,6 @@ export const IS_MACOS = process.platform === 'darwin'
 /** Whether the event loop reports that the last writer of a named pipe has closed it. kqueue does not. */
 export const REPORTS_END_OF_FIFO = !IS_MACOS
 
-/** Why marks may differ from those on Linux, or null on Linux. */
-export const MARKING_WARNING = IS_MACOS
-  ? 'on macOS, marks may be inaccurate: time spent waiting for a CPU is not measured, and shared libraries count as node memory. Use Linux for final marks'
-  : null
-
 /** Throws NeedsLinux on other systems, whose only loopback address is 127.0.0.1. */
 export function requireLinuxForServers(): void {
   if (process.platform === 'linux') return
