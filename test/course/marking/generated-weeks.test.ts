@@ -118,7 +118,8 @@ describe('a table that the teacher has edited', () => {
   const withRow = (row) => edited(once, (rows) => [...rows, { student: 'Ada', splitbrain_lab: 'door', ...row }])
 
   test.each([
-    ['a bonus', withRow({ block: 'bonus', points: 1 }), 3, 0],
+    ['a penalty', withRow({ block: 'late', points: -1 }), 1, 0],
+    ['a bonus beyond the possible points', withRow({ block: 'bonus', points: 1 }), 3, 1],
     ['a bonus that has become a date', withRow({ block: 'bonus', points: 46508 }), 46510, 1],
     ['a row for a task that is marked too', withRow({ block: 'attack', points: 1 }), 3, 1],
     ['a correction of a hand-in that was replaced', corrected(twice), 2, 1],
@@ -126,6 +127,21 @@ describe('a table that the teacher has edited', () => {
   ])('with %s', (_, csv, total, warningCount) => {
     const { totals, warnings } = mark(csv, ada(2))
     expect([totals.Ada, warnings.length]).toEqual([total, warningCount])
+  })
+
+  test('with a copied row, names it while it counts, and once when new work replaces it', () => {
+    const copied = mark(
+      edited(once, ([first]) => [first, { ...first, block: 'bonus' }]),
+      ada(2),
+      'edited',
+    )
+    const replaced = mark(copied.csv, ada(0))
+    const runs = [copied, replaced, mark(replaced.csv, ada(0))]
+    expect(runs.map(({ totals, warnings }) => [totals.Ada, warnings.length])).toEqual([
+      [4, 1],
+      [0, 1],
+      [0, 0],
+    ])
   })
 
   test('follows a renamed key, with its corrections and its earlier hand-ins', () => {

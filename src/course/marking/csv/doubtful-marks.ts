@@ -1,19 +1,50 @@
 /** Warns of points in the table that may count although the teacher did not mean them to, or the other way round. */
 import { groupBy } from '../../../util/group-by.ts'
-import { isDecided, markedCellOf, type StoredRow } from './stored-row.ts'
+import { copiedRowCount, isDecided, markedCellOf, type StoredRow } from './stored-row.ts'
 import { countedRows, numberOf } from './totals.ts'
 import { LAB_COLUMN } from './writer.ts'
+
+/** The rows of one student for one lab. */
+interface LabWork {
+  readonly student: string
+  readonly lab: string
+  readonly all: readonly StoredRow[]
+  /** The marked rows of the latest hand-in. */
+  readonly counted: readonly StoredRow[]
+}
 
 /** `assigned` are the labs of this run. */
 export function doubtsAbout(rows: readonly StoredRow[], assigned: readonly string[]): string[] {
   const ofLabs = rows.filter((row) => row.get(LAB_COLUMN) !== '')
-  const doubts = [...groupBy(ofLabs, ({ student }) => student).values()].flatMap((own) => {
-    const marked = own.filter(({ isTeachers }) => !isTeachers)
-    const byLab = groupBy(marked, (row) => row.get(LAB_COLUMN))
-    const counted = [...byLab.values()].flatMap((ofLab) => countedRows(ofLab, (row) => Number(row.get('handin'))))
-    return own.flatMap((row) => doubtAbout(row, counted, assigned) ?? [])
+  const work = [...groupBy(ofLabs, ({ student }) => student)].flatMap(([student, own]) =>
+    [...groupBy(own, (row) => row.get(LAB_COLUMN))].map(([lab, all]): LabWork => {
+      const marked = all.filter(({ isTeachers }) => !isTeachers)
+      return { student, lab, all, counted: countedRows(marked, (row) => Number(row.get('handin'))) }
+    }),
+  )
+  const byLab = groupBy(work, ({ lab }) => lab)
+  const doubts = [...groupBy(work, ({ student }) => student).values()].flatMap((own) => {
+    const counted = own.flatMap((one) => one.counted)
+    return own.flatMap((one) => {
+      const ofRows = one.all.flatMap((row) => doubtAbout(row, counted, assigned) ?? [])
+      return ofRows.length > 0 ? ofRows : (doubtAboutSum(one, byLab.get(one.lab) ?? []) ?? [])
+    })
   })
   return [...new Set(doubts)]
+}
+
+/** `ofClass` tells the possible points if the student has only rows of the teacher's. */
+function doubtAboutSum({ student, lab, all, counted }: LabWork, ofClass: readonly LabWork[]): string | null {
+  const points = sumOf([...counted, ...all.filter(({ isTeachers }) => isTeachers)], 'points')
+  if (copiedRowCount(counted) > 0)
+    return `${student}: the ${points} points for ${lab} include a copied row, which counts only for this hand-in. To make it a bonus, empty its work and seed`
+  const possible = counted.length > 0 ? sumOf(counted, 'of') : Math.max(...ofClass.map((other) => sumOf(other.counted, 'of')))
+  if (possible === 0 || points <= possible) return null
+  return `${student}: the ${points} points for ${lab} are more than the possible ${possible}. Unless your own row is a bonus, correct or delete it`
+}
+
+function sumOf(rows: readonly StoredRow[], column: 'points' | 'of'): number {
+  return Number(rows.reduce((sum, row) => sum + (numberOf(row.get(column)) ?? 0), 0).toFixed(6))
 }
 
 /** `counted` are the marked rows that count for the row's student. */
@@ -29,7 +60,7 @@ function doubtAbout(row: StoredRow, counted: readonly StoredRow[], assigned: rea
 
 function doubtAboutTeachersRow(row: StoredRow, points: number, counted: readonly StoredRow[]): string | null {
   const subject = `${subjectOf(row, points)} in your own row`
-  const possible = counted.reduce((sum, other) => sum + (numberOf(other.get('of')) ?? 0), 0)
+  const possible = sumOf(counted, 'of')
   if (Math.abs(points) > possible) return `${subject} count, but all marked work has only ${possible}. Check that cell`
   const repeatsTask = points > 0 && counted.some((other) => isSameTask(row, other))
   return repeatsTask ? `${subject} count beside the marked ones. If they are a bonus, rename the block` : null

@@ -5,7 +5,7 @@
 import { groupBy } from '../../../util/group-by.ts'
 import type { MarkRow } from '../mark-row.ts'
 import type { HandInIdentity } from '../marking-types.ts'
-import { isDecided, markedCellOf, type StoredRow, updateMarkedCell } from './stored-row.ts'
+import { copiedRowCount, isDecided, markedCellOf, type StoredRow, updateMarkedCell } from './stored-row.ts'
 import { numberOf } from './totals.ts'
 import { LAB_COLUMN, LATE_COLUMN } from './writer.ts'
 
@@ -51,12 +51,17 @@ export class HandInHistory {
       const isLeftToTeacher = mark?.points === null && isDecided(row)
       return mark?.of === numberOf(row.get('of')) && (isLeftToTeacher || mark.points === markedCellOf(row).points)
     }
-    const isSameAs = (handIn: HandIn): boolean => handIn.length === marks.length && handIn.every(hasSameResult)
+    const blocks = marks.map(({ block }) => block)
+    const isSameAs = (handIn: HandIn): boolean => {
+      const copies = copiesIn(handIn, blocks)
+      const marked = handIn.filter((row) => !copies.includes(row))
+      return copies.length === copiedRowCount(handIn) && marked.length === marks.length && marked.every(hasSameResult)
+    }
     const ofSolution = all.filter((handIn) => handIn.some((row) => solutionOf(row) !== undefined && solutionOf(row) === first.solutionHash))
     // Earlier versions did not record the solution, so only its result can tell.
     const isGuess = ofSolution.length === 0 && latest.some((row) => solutionOf(row) === undefined && isDecided(row)) && isSameAs(latest)
     const earlier = isGuess ? latest : (ofSolution[0] ?? [])
-    if (isGuess) this.#note(latest, 'still count: the file or the answer key has changed, but the result has not')
+    if (isGuess) this.#note(latest.filter(isDecided), 'still count: the file or the answer key has changed, but the result has not')
     if (isSameAs(earlier)) {
       for (const row of earlier) row.set('work', first.work)
       this.#count(earlier, all, first)
@@ -65,7 +70,7 @@ export class HandInHistory {
     const kept = earlier.filter((row) => isDecided(row) && hasSameResult(row))
     recordReplacement([...latest, ...kept])
     this.#note(
-      latest.filter((row) => !kept.includes(row)),
+      teachersPointsIn(latest, blocks).filter((row) => !kept.includes(row)),
       'no longer count, since the work or its result has changed',
     )
     return new Map(kept.map((row) => [row.get('block'), row]))
@@ -89,7 +94,8 @@ export class HandInHistory {
   #count(handIn: HandIn, [latest = []]: readonly HandIn[], { solutionHash, isLate }: Pick<MarkRow, 'solutionHash' | 'isLate'>): void {
     const number = Number(latest[0]?.get('handin')) + Number(handIn !== latest)
     if (handIn !== latest) {
-      this.#note(latest, 'no longer count, since the folder has an earlier hand-in again')
+      const blocks = handIn.map((row) => row.get('block'))
+      this.#note(teachersPointsIn(latest, blocks), 'no longer count, since the folder has an earlier hand-in again')
       recordReplacement(latest)
     }
     for (const row of handIn) {
@@ -101,12 +107,21 @@ export class HandInHistory {
   }
 
   #note(rows: readonly StoredRow[], what: string): void {
-    for (const row of rows.filter(isDecided))
+    for (const row of rows)
       this.notes.push({
         student: row.student,
         text: `your points for ${row.get(LAB_COLUMN)}, ${row.get('block')} (${row.get('points')}) ${what}`,
       })
   }
+}
+
+/** Returns the rows that the teacher has copied and renamed. `blocks` are those that marking gives a row. */
+function copiesIn(handIn: HandIn, blocks: readonly string[]): StoredRow[] {
+  return copiedRowCount(handIn) === 0 ? [] : handIn.filter((row) => !blocks.includes(row.get('block')))
+}
+
+function teachersPointsIn(handIn: HandIn, blocks: readonly string[]): StoredRow[] {
+  return [...new Set([...handIn.filter(isDecided), ...copiesIn(handIn, blocks)])]
 }
 
 /** Records the teacher's points in rows that stop counting, so that a later correction of such a row gets a warning. */

@@ -33,6 +33,12 @@ export function isDecided(row: StoredRow): boolean {
   return !row.isTeachers && row.get('points') !== '' && numberOf(row.get('points')) !== markedCellOf(row).points
 }
 
+/** Returns how many more rows a hand-in has than marking wrote, which the teacher has copied from them. */
+export function copiedRowCount(handIn: readonly StoredRow[]): number {
+  const written = Math.max(0, ...handIn.map((row) => markedCellOf(row).rowCount))
+  return written === 0 ? 0 : Math.max(0, handIn.length - written)
+}
+
 export function updateMarkedCell(row: StoredRow, change: Partial<MarkedCell>): void {
   row.set(MARKED_COLUMN, markedCell({ ...markedCellOf(row), ...change }))
 }
