@@ -104,14 +104,16 @@ export async function markCommand(baseContext: CliContext, solutions: readonly s
     context.modules.markLabs(request, onMarked, signal, (student, of) => progress.begin(student, of)),
   ).finally(() => progress.end())
   printLines(humanOutput, formatMarksTable(result))
-  const code = marks.finish(result.rows.map(({ student }) => student))
   // In a part of the marks, work that is still to be marked would look as if it were missing.
   const isWhole = flags.shard === undefined && result.code !== exit.interrupted
+  const hasFolder = solutions.some((path) => attempt(() => statSync(path).isDirectory()))
+  const wholeLabs = isWhole && hasFolder ? (result.labs ?? []) : []
+  marks.dropUndecided(wholeLabs)
+  const code = marks.finish(result.rows.map(({ student }) => student))
   const sums = marks.totals(result.labs ?? [])
   if (isWhole && (sums.labs.length > 1 || totals !== undefined)) printLines(humanOutput, formatTotalsTable(sums))
   const unwritten = isWhole || totals === undefined ? [] : ['the totals were not written. Run the same command again']
-  const hasFolder = solutions.some((path) => attempt(() => statSync(path).isDirectory()))
-  const review = marks.review(isWhole && hasFolder ? (result.labs ?? []) : [])
+  const review = marks.review(wholeLabs)
   const written =
     flags.totalsFor === undefined
       ? { text: formatTotalsCsv(sums, marks.dialect), warnings: [] }

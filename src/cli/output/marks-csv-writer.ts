@@ -76,6 +76,11 @@ export class MarksFile {
     return this.#table.warnings
   }
 
+  /** Call before `finish`. */
+  dropUndecided(wholeLabs: readonly string[]): void {
+    if (this.#table.dropUndecided(wholeLabs)) this.#hasChanges = true
+  }
+
   review(wholeLabs: readonly string[]): MarkingReview {
     return this.#table.review(wholeLabs)
   }

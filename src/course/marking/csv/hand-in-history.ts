@@ -19,13 +19,11 @@ export interface TotalNote {
 
 export class HandInHistory {
   readonly notes: TotalNote[] = []
-  readonly #rows: ReadonlyMap<string, readonly StoredRow[]>
+  readonly #rows: Map<string, readonly StoredRow[]>
 
   constructor(rows: readonly StoredRow[]) {
-    this.#rows = groupBy(
-      rows.filter(({ isTeachers }) => !isTeachers),
-      (row) => keyOf(row.student, row.get(LAB_COLUMN)),
-    )
+    const marked = rows.filter(({ isTeachers }) => !isTeachers)
+    this.#rows = new Map(groupBy(marked, (row) => keyOf(row.student, row.get(LAB_COLUMN))))
   }
 
   /** Lets a hand-in count if the table has it. */
@@ -76,13 +74,35 @@ export class HandInHistory {
     return new Map(kept.map((row) => [row.get('block'), row]))
   }
 
+  /**
+   * Forgets the hand-ins of these labs that are gone and have neither points nor a remark, and returns their rows. A student without any
+   * file keeps them, since the teacher may be marking a folder of other students.
+   */
+  dropUndecided(handIns: readonly HandInIdentity[], labs: readonly string[]): StoredRow[] {
+    const present = new Set(handIns.map(({ student }) => student))
+    const isBlank = (row: StoredRow): boolean => row.get('points') === '' && !row.hasRemark
+    return this.#goneWork(handIns, labs).flatMap(({ student, lab }) => {
+      const all = this.#handInsOf(student, lab)
+      const dropped = all.filter((handIn) => handIn.every(isBlank))
+      if (!present.has(student) || dropped.length === 0) return []
+      this.#rows.set(keyOf(student, lab), all.filter((handIn) => !dropped.includes(handIn)).flat())
+      this.notes.push({ student, text: `the rows of ${lab} without points were removed, since no file is taken for it any more` })
+      return dropped.flat()
+    })
+  }
+
   /** Names the hand-ins of these labs that are gone. A teacher may mark one late file alone, so they still count. */
   warningsOfGone(handIns: readonly HandInIdentity[], labs: readonly string[]): string[] {
-    const present = new Set(handIns.map(({ student, lab }) => keyOf(student, lab)))
-    const gone = [...this.#rows].flatMap(([key, [row]]) => {
-      return row === undefined || present.has(key) || !labs.includes(row.get(LAB_COLUMN)) ? [] : `${row.student} (${row.get(LAB_COLUMN)})`
-    })
+    const gone = this.#goneWork(handIns, labs).map(({ student, lab }) => `${student} (${lab})`)
     return gone.length === 0 ? [] : [`no file is taken for this work any more, but it counts until you delete its rows: ${gone.join(', ')}`]
+  }
+
+  #goneWork(handIns: readonly HandInIdentity[], labs: readonly string[]): { readonly student: string; readonly lab: string }[] {
+    const present = new Set(handIns.map(({ student, lab }) => keyOf(student, lab)))
+    return [...this.#rows].flatMap(([key, [row]]) => {
+      const isGone = row !== undefined && !present.has(key) && labs.includes(row.get(LAB_COLUMN))
+      return isGone ? { student: row.student, lab: row.get(LAB_COLUMN) } : []
+    })
   }
 
   /** Returns the latest first. */

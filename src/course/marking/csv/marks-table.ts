@@ -193,6 +193,15 @@ export class MarksTable {
     for (const handIn of handIns) this.#run.history.resume(handIn)
   }
 
+  /** Removes the rows that nobody has decided and whose file is gone, and returns whether there were any. See `review` for `wholeLabs`. */
+  dropUndecided(wholeLabs: readonly string[]): boolean {
+    const keyOf = (row: StoredRow): string => JSON.stringify([row.student, row.get(LAB_COLUMN), row.get('handin'), row.get('work')])
+    const dropped = new Set(this.#run?.history.dropUndecided(this.#run.handIns, wholeLabs).map(keyOf))
+    const stays = this.#storedRows().map((row) => row.isTeachers || !dropped.has(keyOf(row)))
+    this.#existingRows = this.#existingRows.filter((_, at) => stays[at])
+    return dropped.size > 0
+  }
+
   /** Call after the last row. `wholeLabs` are those for which the run has seen the work of the whole class. */
   review(wholeLabs: readonly string[]): MarkingReview {
     if (this.#run === null) return { changes: [], warnings: [] }
@@ -219,6 +228,7 @@ export class MarksTable {
       set: (column, text) => void rows.splice(at, 1, this.#withCell(rows[at] ?? [], column, text)),
       student: this.#studentOf(cells),
       isTeachers: this.#isTeachers(cells),
+      hasRemark: cells.some((cell, column) => cell.trim() !== '' && !OWN_COLUMNS.some((own) => own === this.#columns[column])),
     }))
   }
 

@@ -8,6 +8,8 @@ export interface StoredRow {
   readonly student: string
   /** Whether the teacher has added the row, such as a bonus or a sum. */
   readonly isTeachers: boolean
+  /** Whether the row has text in a column of the teacher's. */
+  readonly hasRemark: boolean
 }
 
 export function markedCellOf(row: StoredRow): Required<MarkedCell> & { readonly rowCount: number } {
