@@ -3,8 +3,8 @@
 import { statSync } from 'node:fs'
 import { findChallengeKey, findExercise } from '../../course/exercise-lookup.ts'
 import { loadAnswerKey } from '../../course/marking/answer-key.ts'
-import { formatPlatformTotals } from '../../course/marking/csv/platform-totals.ts'
-import { formatTotalsCsv } from '../../course/marking/csv/totals.ts'
+import { refuseOtherPlatform } from '../../course/marking/csv/platform-totals.ts'
+import { otherLabWarnings } from '../../course/marking/csv/totals.ts'
 import { type CsvDialect, SEPARATORS } from '../../course/marking/csv/writer.ts'
 import { makeHandout } from '../../course/marking/handout.ts'
 import { hostWarnings } from '../../course/marking/host-warnings.ts'
@@ -79,7 +79,10 @@ export async function markCommand(baseContext: CliContext, solutions: readonly s
     ...(flags.shard === undefined ? {} : { shard: flags.shard }),
     ...(otherKeys.length > 0 && { otherKeys }),
     ...(totals !== undefined && totals !== '-' && { totals }),
-    continueTable: (handIns, names) => marks.continueWith(handIns, names),
+    continueTable: (handIns, names) => {
+      if (flags.totalsFor !== undefined) refuseOtherPlatform(handIns, flags.totalsFor)
+      return marks.continueWith(handIns, names)
+    },
     isDecided: (row) => marks.hasPointsFor(row),
     ...baseDirOption(flags),
   }
@@ -114,11 +117,16 @@ export async function markCommand(baseContext: CliContext, solutions: readonly s
   if (isWhole && (sums.labs.length > 1 || totals !== undefined)) printLines(humanOutput, formatTotalsTable(sums))
   const unwritten = isWhole || totals === undefined ? [] : ['the totals were not written. Run the same command again']
   const review = marks.review(wholeLabs)
-  const written =
-    flags.totalsFor === undefined
-      ? { text: formatTotalsCsv(sums, marks.dialect), warnings: [] }
-      : formatPlatformTotals(sums, flags.totalsFor)
-  for (const warning of [...(result.warnings ?? []), ...marks.warnings, ...review.warnings, ...written.warnings, ...unwritten])
+  const ofOtherLabs = otherLabWarnings(sums, result.labs ?? sums.labs, flags.totalsFor)
+  const written = marks.formatTotals(result.labs ?? [], flags.totalsFor)
+  for (const warning of [
+    ...(result.warnings ?? []),
+    ...marks.warnings,
+    ...review.warnings,
+    ...ofOtherLabs,
+    ...written.warnings,
+    ...unwritten,
+  ])
     printLines(context.stderr, [`warning: ${warning}`])
   if (isWhole && totals !== undefined) writeOutputOrPrint(context, totals, written.text)
   printLines(humanOutput, formatChangedTotals(review.changes))

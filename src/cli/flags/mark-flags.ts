@@ -1,5 +1,6 @@
 /** Flags of `splitbrain mark`. They are separate from the command so that help and argument parsing do not load the marking code. */
 import { type Command, Option } from 'commander'
+import type { Platform } from '../../course/marking/submissions/platform-names.ts'
 import type { CiSlice } from '../../util/ci-slice.ts'
 import { integerParser, parseCiSliceFlag, parseJobCount, parsePatienceFlag, parseSeedCount } from './number-parsers.ts'
 import { addFolderFlag, addRealTimeFlag, type FolderFlag, type RealTimeFlag } from './shared-flags.ts'
@@ -9,7 +10,7 @@ export interface MarkFlags extends FolderFlag, RealTimeFlag {
   readonly lesson?: string
   readonly csv?: string
   readonly totals?: string
-  readonly totalsFor?: 'moodle' | 'canvas'
+  readonly totalsFor?: Platform
   readonly gradescope?: string
   readonly classroom50?: string
   readonly timeLimit?: number

@@ -3,10 +3,12 @@
 import { appendFileSync, readFileSync, statSync } from 'node:fs'
 import type { MarkingReview } from '../../course/marking/csv/marking-review.ts'
 import { MarksTable } from '../../course/marking/csv/marks-table.ts'
-import { type Totals, totalsOf } from '../../course/marking/csv/totals.ts'
+import { formatPlatformTotals, platformGrades } from '../../course/marking/csv/platform-totals.ts'
+import { formatTotalsCsv, type Totals, totalsOf } from '../../course/marking/csv/totals.ts'
 import type { CsvDialect } from '../../course/marking/csv/writer.ts'
 import type { MarkRow } from '../../course/marking/mark-row.ts'
 import type { HandInIdentity, StudentName } from '../../course/marking/marking-types.ts'
+import type { Platform } from '../../course/marking/submissions/platform-names.ts'
 import { UsageError } from '../../lab/usage-error.ts'
 import { type CiSlice, formatCiSlice } from '../../util/ci-slice.ts'
 import { messageOf } from '../../util/error-message.ts'
@@ -60,12 +62,15 @@ export class MarksFile {
     return marked
   }
 
-  get dialect(): CsvDialect {
-    return this.#table.dialect
-  }
-
   totals(labs: readonly string[]): Totals {
     return totalsOf(this.#table.marks, labs)
+  }
+
+  /** Returns the text of the file of totals, in the form that `platform` imports if there is one. */
+  formatTotals(labs: readonly string[], platform: Platform | undefined): { readonly text: string; readonly warnings: readonly string[] } {
+    if (platform === undefined) return { text: formatTotalsCsv(this.totals(labs), this.#table.dialect), warnings: [] }
+    const { grades, warnings } = platformGrades(this.#table.marks, labs, this.#table.namesInFolder, platform)
+    return { text: formatPlatformTotals(grades, platform), warnings }
   }
 
   hasPointsFor({ work, block }: MarkRow): boolean {

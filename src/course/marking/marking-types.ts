@@ -1,13 +1,14 @@
 /** Types for the options of `splitbrain mark` and for its report on each student. */
 import type { CiSlice } from '../../util/ci-slice.ts'
 import type { MarkRow } from './mark-row.ts'
+import type { Platform } from './submissions/platform-names.ts'
 
 export interface StudentName {
   readonly student: string
   /** The name that versions up to 0.5.0 gave to the same submission. They took each file for a student. */
   readonly earlierName: string
-  /** Whether `student` ends in the id that Moodle or Canvas has given. */
-  readonly hasPlatformId?: boolean
+  /** The platform that has given `student` its name, and the id at its end. */
+  readonly platform?: Platform | undefined
   /** The name of the folder into which the platform's archive was unpacked. */
   readonly archive?: string | undefined
   /** Undefined unless a platform says whether the work was late. */

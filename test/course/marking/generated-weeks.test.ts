@@ -3,7 +3,7 @@ import { csvFormat, csvParse } from 'd3-dsv'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { MarksTable } from '../../../src/course/marking/csv/marks-table.ts'
-import { formatPlatformTotals } from '../../../src/course/marking/csv/platform-totals.ts'
+import { formatPlatformTotals, platformGrades } from '../../../src/course/marking/csv/platform-totals.ts'
 import { totalsOf } from '../../../src/course/marking/csv/totals.ts'
 import { fingerprintsOf } from '../../../src/course/marking/submissions/work-fingerprint.ts'
 
@@ -16,7 +16,12 @@ function mark(csv, folder, key = '', renamed = {}) {
   const table = new MarksTable('marks.csv', csv, { separator: ',', excel: false })
   const handIns = Object.entries(folder).flatMap(([student, answers]) => {
     const links = Object.entries(answers).map(([lab, answer]) => `https://example.edu/#lesson=${lab}&do=${answer}`)
-    const file = { student, earlierName: student, hasPlatformId: /_\d+$/.test(student), content: { ok: true, text: links.join('\n') } }
+    const file = {
+      student,
+      earlierName: student,
+      platform: /_\d+$/.test(student) ? 'moodle' : undefined,
+      content: { ok: true, text: links.join('\n') },
+    }
     return Object.keys(answers).map((lab) => ({ ...file, link: lab, lab: renamed[lab] ?? lab, ...fingerprintsOf(lab + key, file, [lab]) }))
   })
   const stored = table.continueWith(handIns, [])
@@ -32,6 +37,7 @@ function mark(csv, folder, key = '', renamed = {}) {
   return {
     csv: table.text(),
     sums,
+    table,
     totals: Object.fromEntries(sums.students.map(({ student, total }) => [student, total])),
     ...table.review(LABS.map((lab) => renamed[lab] ?? lab)),
   }
@@ -152,7 +158,7 @@ describe('a table that the teacher has edited', () => {
   test('warns of a key that was renamed and edited, until the teacher has joined its rows', () => {
     const again = (csv) => mark(csv, ada(2), 'edited', { door: 'lock' })
     const both = again(corrected(once))
-    expect([both.totals.Ada, both.warnings.length, again(both.csv).warnings.length]).toEqual([3.5, 2, 1])
+    expect([both.totals.Ada, both.warnings.length, again(both.csv).warnings.length]).toEqual([3.5, 1, 1])
     const joined = again(both.csv.replaceAll(',door,', ',lock,'))
     expect([joined.totals.Ada, joined.warnings]).toEqual([2, [expect.stringContaining('1.5')]])
   })
@@ -162,6 +168,23 @@ test.each([
   ['moodle', { Identifier: 'Participant 11', Grade: '2', 'Last modified (grade)': '-' }],
   ['canvas', { ID: '11', Section: '', Splitbrain: '2' }],
 ])('%s gets the students who have an id and a total', (platform, row) => {
-  const { text, warnings } = formatPlatformTotals(mark('', { Ada_11: { door: 2 }, Bo_12: { door: 3 }, Cy: { door: 2 } }).sums, platform)
-  expect([[...csvParse(text)], warnings.length]).toMatchObject([[row], 2])
+  const { students } = mark('', { Ada_11: { door: 2 }, Bo_12: { door: 3 }, Cy: { door: 2 } }).sums
+  expect([...csvParse(formatPlatformTotals(students, platform))]).toMatchObject([row])
+})
+
+describe('the grades for Moodle', () => {
+  const gradesOf = ({ table }, labs = LABS) => platformGrades(table.marks, labs, table.namesInFolder, 'moodle')
+
+  test('name each student whom they lack', () => {
+    const earlier = mark('', { Di_14: { door: 2 } }).csv
+    const { grades, warnings } = gradesOf(mark(earlier, { Ada_11: { door: 2 }, Bo_12: { door: 3 }, Cy: { door: 2 } }))
+    expect(grades).toEqual([{ student: 'Ada_11', total: 2 }])
+    expect(warnings.flatMap((text) => /\b(?:Bo_12|Cy|Di_14)\b/.exec(text) ?? [])).toEqual(['Di_14', 'Bo_12', 'Cy'])
+  })
+
+  test("have this assignment's id for a student whose names the teacher has joined", () => {
+    const both = mark(mark('', { Ada_11: { door: 2 } }).csv, { Ada_57: { gate: 2 } }).csv
+    const joined = mark(both.replace('Ada_57', 'Ada_11'), { Ada_57: { gate: 2 } })
+    expect([joined.totals, gradesOf(joined, ['gate']).grades]).toEqual([{ Ada_11: 4 }, [{ student: 'Ada_57', total: 2 }]])
+  })
 })

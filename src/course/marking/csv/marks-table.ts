@@ -37,6 +37,8 @@ const SUM_ROW = /^\s*(?:sum|total|average|mean)?\s*$/i
 /** What the table knows of the marking that continues it. */
 interface MarkingRun extends Identities {
   readonly handIns: readonly HandInIdentity[]
+  /** The names in the folder, without the teacher's aliases. */
+  readonly names: readonly StudentName[]
   /** The students who have a file in the folder. */
   readonly present: ReadonlySet<string>
   readonly earlierMarks: readonly StoredMark[]
@@ -140,6 +142,11 @@ export class MarksTable {
     return mixtureWarnings(marks.map((cells) => (column) => this.#cell(cells, column)))
   }
 
+  /** The students of this run as the folder names them, by their name in the table. */
+  get namesInFolder(): ReadonlyMap<string, readonly StudentName[]> {
+    return groupBy(this.#run?.names ?? [], (name) => this.#withAlias(name).student)
+  }
+
   /** The rows that count towards a total. A row of the teacher's counts only if it names a lab, since it may be a total itself. */
   get marks(): readonly StoredMark[] {
     return this.#rows()
@@ -189,8 +196,9 @@ export class MarksTable {
     if (identities.warnings.length > 0) this.#numberHandIns()
     const handIns = given.map((handIn) => this.#withAlias(handIn, identities))
     const warnings = [...ofLabs, ...identities.warnings]
-    this.#run = { ...identities, warnings, handIns, present, earlierMarks: this.marks, history: new HandInHistory(this.#storedRows()) }
-    for (const handIn of handIns) this.#run.history.resume(handIn)
+    const history = new HandInHistory(this.#storedRows())
+    this.#run = { ...identities, warnings, handIns, names: given, present, earlierMarks: this.marks, history }
+    for (const handIn of handIns) history.resume(handIn)
   }
 
   /** Removes the rows that nobody has decided and whose file is gone, and returns whether there were any. See `review` for `wholeLabs`. */

@@ -17,10 +17,5 @@ export function followRenamedLabs(rows: readonly StoredRow[], handIns: readonly 
   }
   for (const row of rows) row.set(LAB_COLUMN, newNames.get(row.get(LAB_COLUMN)) ?? row.get(LAB_COLUMN))
 
-  const renamed = [...newNames].map(([old, name]) => `the table had "${old}" for the lab ${name}, and now has that name`)
-  const added = [...assigned].filter((lab) => !stored.has(lab) && ![...newNames.values()].includes(lab))
-  const left = [...stored].filter((lab) => !assigned.has(lab) && !newNames.has(lab))
-  if (added.length === 0 || left.length === 0) return renamed
-  const advice = `If you have renamed a key, give its earlier rows the new name in ${LAB_COLUMN}`
-  return [...renamed, `the totals count ${left.join(', ')} beside ${added.join(', ')}. ${advice}`]
+  return [...newNames].map(([old, name]) => `the table had "${old}" for the lab ${name}, and now has that name`)
 }

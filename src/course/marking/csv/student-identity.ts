@@ -16,7 +16,7 @@ export interface Identities {
 export function identifyStudents(rows: readonly StoredRow[], handIns: readonly HandInIdentity[], present: ReadonlySet<string>): Identities {
   const ownerOfWork = ownersOfWork(rows, handIns, present)
   const ownerOfId = new Map(
-    handIns.filter(({ hasPlatformId }) => hasPlatformId).map(({ student }) => [splitPlatformId(student).id, student]),
+    handIns.filter(({ platform }) => platform !== undefined).map(({ student }) => [splitPlatformId(student).id, student]),
   )
   const ownerOf = (row: StoredRow): string | undefined => ownerOfWork.get(row.get('work'))
   for (const [owner, own] of groupBy(rows, ownerOf)) {

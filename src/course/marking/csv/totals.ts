@@ -96,6 +96,18 @@ function sumOf(points: readonly (number | null)[]): number | null {
   return Number(points.reduce<number>((sum, one) => sum + (one ?? 0), 0).toFixed(6))
 }
 
+/** Names the labs of the table that this run has no key for. A file for a platform leaves them out, and other totals count them. */
+export function otherLabWarnings({ labs }: Totals, assigned: readonly string[], platform: string | undefined): string[] {
+  const others = labs.filter((lab) => !assigned.includes(lab)).join(', ')
+  if (others === '') return []
+  const renaming = `If you have renamed a key, or added a bonus, give its rows the key's name in ${LAB_COLUMN}`
+  return platform === undefined
+    ? [
+        `the totals also count ${others}, which this run has no key for. Keep one table for each assignment, and delete the rows of a withdrawn lab. ${renaming}`,
+      ]
+    : [`the file for ${platform} leaves out ${others}, which this run has no key for. ${renaming}`]
+}
+
 export function formatTotalsCsv({ labs, students }: Totals, dialect: CsvDialect): string {
   const text = (value: string): string => textCell(value, dialect.excel)
   // Spreadsheets use semicolons where the decimal mark is a comma.

@@ -24,7 +24,7 @@ const PACKED: Outcome = { result: 'unmarkable', why: 'it is an archive. Unpack i
 
 /** `csv` is the absolute path of the table of marks, which is no part of a submission even if it lies in its folder. */
 export function readSubmission(
-  { student, earlierName, root, nodeFiles }: SubmissionFolder,
+  { student, earlierName, platform, root, nodeFiles }: SubmissionFolder,
   key: GlomersKey,
   csv: string | null,
 ): NodeSubmission {
@@ -51,5 +51,5 @@ export function readSubmission(
         : { result: 'unmarkable', why: `it cannot be read: ${systemReasonOf(error)}` }
   }
   const fingerprints = fingerprintsOf(key, { student, earlierName, content: { ok: true, text: fingerprint } })
-  return { student, earlierName, root, files, commands, problem, ...fingerprints }
+  return { student, earlierName, platform, root, files, commands, problem, ...fingerprints }
 }

@@ -55,6 +55,7 @@ export function findSubmissionFolders(paths: readonly string[], key: GlomersKey,
     return {
       student: isUnique ? exported : student,
       earlierName: student,
+      platform: isUnique ? readPlatformName(nameOf(top))?.platform : undefined,
       top,
       root,
       nodeFiles,

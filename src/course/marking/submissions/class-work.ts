@@ -47,16 +47,15 @@ export function distributeWork(students: readonly Student[], labs: readonly Assi
   return { chosen, files, warnings, incompleteFolders }
 }
 
-function withStudent(file: SubmissionFile, { name, isLate }: Student): StudentFile {
-  const hasPlatformId = isLate !== undefined
-  const named = hasPlatformId ? readPlatformName(basename(file.path)) : null
+function withStudent(file: SubmissionFile, { name, platform }: Student): StudentFile {
+  const named = platform === undefined ? null : readPlatformName(basename(file.path))
   return {
     ...file,
     student: name,
     earlierName: file.student,
-    hasPlatformId,
+    platform,
     archive: file.path.split(sep).find((_, at, names) => readPlatformName(names[at + 1] ?? '') !== null),
-    isLate: named?.platform === 'Canvas' ? named.isLate : undefined,
+    isLate: named?.platform === 'canvas' ? named.isLate : undefined,
   }
 }
 

@@ -10,21 +10,23 @@ const MOODLE = /^(.+?)_assignsubmission_[a-z]/
 const CANVAS =
   /^(?:(?<name>[\p{Ll}\p{Lm}\p{Lo}\p{M}\p{N}_]+?)_(?<late>LATE_|late_)?(?<user>\d+)|(?<lateAnonymous>LATE_)?(?<anonymous>anon_[a-zA-Z\d]+))_(?:\d+_.|(?:text|link)\.html$)/u
 
+export type Platform = 'moodle' | 'canvas'
+
 export interface PlatformName {
   /** The name with the platform's id, which tells namesakes apart. */
   readonly student: string
-  readonly platform: 'Moodle' | 'Canvas'
+  readonly platform: Platform
   readonly isLate: boolean
 }
 
 /** Returns null if no platform gives an entry this name. */
 export function readPlatformName(entry: string): PlatformName | null {
   const [, ofMoodle] = MOODLE.exec(entry) ?? []
-  if (ofMoodle !== undefined) return { student: ofMoodle, platform: 'Moodle', isLate: false }
+  if (ofMoodle !== undefined) return { student: ofMoodle, platform: 'moodle', isLate: false }
   const canvas = CANVAS.exec(entry)?.groups
   if (canvas === undefined) return null
   const { name, user, anonymous, late, lateAnonymous } = canvas
-  return { student: anonymous ?? `${name}_${user}`, platform: 'Canvas', isLate: (late ?? lateAnonymous) !== undefined }
+  return { student: anonymous ?? `${name}_${user}`, platform: 'canvas', isLate: (late ?? lateAnonymous) !== undefined }
 }
 
 /** Splits `PlatformName.student`. */

@@ -4,13 +4,15 @@ import { pathKindOf } from '../../../lab/suites/markdown-files.ts'
 import { groupBy } from '../../../util/group-by.ts'
 import { sanitiseLine } from '../mark-row.ts'
 import { type SubmissionFile, stemOf } from './file-discovery.ts'
-import { readPlatformName } from './platform-names.ts'
+import { type Platform, readPlatformName } from './platform-names.ts'
 
 export interface Student {
   readonly name: string
   readonly files: readonly SubmissionFile[]
   /** The folders that hold only this student's work. */
   readonly folders: readonly string[]
+  /** The platform that has given the name. */
+  readonly platform?: Platform | undefined
   readonly isLate?: boolean
   /** The folder that was taken for several students' work, because some of its files are for the same lab. */
   readonly sharedFolder?: string | undefined
@@ -51,17 +53,18 @@ function platformStudents(files: readonly SubmissionFile[], layout: ClassLayout)
     // Canvas writes no folders, and its pattern could fit a folder of the teacher's, such as `spring_2027_1_lab`.
     const ofFile = readPlatformName(basename(file.path))
     const inFolders = dirname(file.path).split(sep).map(readPlatformName)
-    const name = inFolders.findLast((one) => one?.platform === 'Moodle') ?? ofFile
+    const name = inFolders.findLast((one) => one?.platform === 'moodle') ?? ofFile
     return name === null ? [] : [{ file, ...name }]
   })
   const students = groupBy(named, ({ student }) => sanitiseLine(student).normalize('NFC'))
   return [...students].flatMap(([name, own]): Student[] => {
     const ownFiles = own.map(({ file }) => file)
+    const platform = own[0]?.platform
     // A class's files may only look like those of Canvas, as `lab_2_1_ada.md` and `lab_2_1_bob.md` do.
-    const isWholeClass = own[0]?.platform === 'Canvas' && students.size === 1 && sharesLab(ownFiles, layout)
+    const isWholeClass = platform === 'canvas' && students.size === 1 && sharesLab(ownFiles, layout)
     if (isWholeClass) return []
-    const folders = ownFiles.map(({ path }) => dirname(path)).filter((folder) => readPlatformName(basename(folder))?.platform === 'Moodle')
-    return [{ name, files: ownFiles, folders, isLate: own.some(({ isLate }) => isLate) }]
+    const folders = ownFiles.map(({ path }) => dirname(path)).filter((folder) => readPlatformName(basename(folder))?.platform === 'moodle')
+    return [{ name, files: ownFiles, folders, platform, isLate: own.some(({ isLate }) => isLate) }]
   })
 }
 
