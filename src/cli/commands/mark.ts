@@ -20,8 +20,9 @@ import { type CliContext, fitToTerminal, printLines, withStopSignal } from '../c
 import type { MarkFlags } from '../flags/mark-flags.ts'
 import { baseDirOption } from '../flags/shared-flags.ts'
 import { localeCsvSeparator, MarksFile } from '../output/marks-csv-writer.ts'
-import { checkWritable, writeOutputOrPrint } from '../output/output-files.ts'
+import { checkWritable } from '../output/output-files.ts'
 import { ProgressLine } from '../output/progress-line.ts'
+import { writeTotals } from '../output/totals-file.ts'
 
 export async function markCommand(baseContext: CliContext, solutions: readonly string[], flags: MarkFlags): Promise<number> {
   printLines(
@@ -62,6 +63,7 @@ export async function markCommand(baseContext: CliContext, solutions: readonly s
   const progress = new ProgressLine(baseContext, isStdoutData)
   const { context } = progress
   const marks = new MarksFile(context, csv === '-' ? null : csv, csvDialectOf(context, flags), flags.shard)
+  const earlierTotals = marks.formatAllTotals()
   // When the CSV goes to standard output, human-readable output goes to standard error.
   const humanOutput = isStdoutData ? context.stderr : context.stdout
   const request: MarkRequest = {
@@ -128,9 +130,9 @@ export async function markCommand(baseContext: CliContext, solutions: readonly s
     ...unwritten,
   ])
     printLines(context.stderr, [`warning: ${warning}`])
-  if (isWhole && totals !== undefined) writeOutputOrPrint(context, totals, written.text)
   printLines(humanOutput, formatChangedTotals(review.changes))
-  return combineExitCodes([result.code, code])
+  const totalsCode = isWhole && totals !== undefined ? writeTotals(context, totals, written.text, earlierTotals) : exit.passed
+  return combineExitCodes([result.code, code, totalsCode])
 }
 
 function unusedFlagsOf({ given = [], blank }: MarkFlags): readonly string[] {

@@ -3,7 +3,7 @@
 import { appendFileSync, readFileSync, statSync } from 'node:fs'
 import type { MarkingReview } from '../../course/marking/csv/marking-review.ts'
 import { MarksTable } from '../../course/marking/csv/marks-table.ts'
-import { formatPlatformTotals, platformGrades } from '../../course/marking/csv/platform-totals.ts'
+import { formatForAllPlatforms, formatPlatformTotals, platformGrades } from '../../course/marking/csv/platform-totals.ts'
 import { formatTotalsCsv, type Totals, totalsOf } from '../../course/marking/csv/totals.ts'
 import type { CsvDialect } from '../../course/marking/csv/writer.ts'
 import type { MarkRow } from '../../course/marking/mark-row.ts'
@@ -71,6 +71,12 @@ export class MarksFile {
     if (platform === undefined) return { text: formatTotalsCsv(this.totals(labs), this.#table.dialect), warnings: [] }
     const { grades, warnings } = platformGrades(this.#table.marks, labs, this.#table.namesInFolder, platform)
     return { text: formatPlatformTotals(grades, platform), warnings }
+  }
+
+  /** Returns the totals of the whole table in each form, as versions up to 0.7.0 wrote them. */
+  formatAllTotals(): readonly string[] {
+    const totals = this.totals([])
+    return [formatTotalsCsv(totals, this.#table.dialect), ...formatForAllPlatforms(totals.students)]
   }
 
   hasPointsFor({ work, block }: MarkRow): boolean {

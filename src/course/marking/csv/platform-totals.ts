@@ -82,6 +82,11 @@ function nameOnPlatform(student: string, inFolder: readonly StudentName[], platf
   return names.size === 1 ? [...names][0] : undefined
 }
 
+/** Returns the totals in the form of each platform, with any number at the end of a name as its id. */
+export function formatForAllPlatforms(grades: readonly Grade[]): string[] {
+  return (Object.keys(FORMS) as Platform[]).map((platform) => formatPlatformTotals(grades, platform))
+}
+
 /** Leaves out the students without an id or a total. */
 export function formatPlatformTotals(grades: readonly Grade[], platform: Platform): string {
   const { head, row } = FORMS[platform]

@@ -13,7 +13,7 @@ export const REQUIRED_COLUMNS = MARK_COLUMNS.slice(0, 7)
 export const CI_SLICE_COLUMN = /^shard (\d+\/\d+)$/
 
 /** Excel reads the separator from a first line such as `sep=;`. */
-const SEP_LINE = /^"?sep=(.)"?[,;\t ]*(?:\r\n|\n|\r)/i
+export const SEP_LINE = /^"?sep=(.)"?[,;\t ]*(?:\r\n|\n|\r)/i
 
 export interface CsvTable {
   readonly separator: CsvSeparator
