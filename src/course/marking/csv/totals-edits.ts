@@ -6,7 +6,7 @@ import { numberOf } from './totals.ts'
 import { SEPARATORS, textOfCell } from './writer.ts'
 
 export interface TotalsRow {
-  /** The first cell, which names the student. */
+  /** The first cell with text, which names the student. */
   readonly label: string
   /** Does not depend on the separator, the quotes, the order of the columns, or the spelling of a number. */
   readonly hash: string
@@ -21,7 +21,10 @@ export function readTotalsRows(text: string): TotalsRow[] {
     // Each new lab adds a column, in which all earlier students are `missing`.
     const fields = cells.map((cell, at) => [contentOf(head[at] ?? ''), contentOf(cell)])
     const filled = fields.filter(([, content]) => content !== '' && content !== 'missing').map((field) => JSON.stringify(field))
-    return { label: textOfCell(cells[0] ?? ''), hash: createHash('sha256').update(filled.sort().join()).digest('hex').slice(0, 16) }
+    return {
+      label: textOfCell(cells.find((cell) => cell.trim() !== '') ?? ''),
+      hash: createHash('sha256').update(filled.sort().join()).digest('hex').slice(0, 16),
+    }
   })
 }
 
