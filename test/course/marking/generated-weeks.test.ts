@@ -28,7 +28,16 @@ function mark(csv, folder, key = '', renamed = {}) {
   for (const handIn of handIns.filter(({ work }) => !stored.has(work))) {
     const points = pointsOf(folder[handIn.student][handIn.link])
     const rows = [
-      { ...handIn, block: 'attack', points, of: 2, seed: '1', result: points === null ? 'not marked' : 'same', runs: `1: ${points}` },
+      {
+        ...handIn,
+        block: 'attack',
+        rowCount: 1,
+        points,
+        of: 2,
+        seed: '1',
+        result: points === null ? 'not marked' : 'same',
+        runs: `1: ${points}`,
+      },
     ]
     table.addColumnsFor(rows)
     table.add(rows)

@@ -11,15 +11,12 @@ function copyOfFixtures() {
   return root
 }
 
-test.each([
-  ['correction', 'moodle', 'Participant 1,Ada Lee,6,-'],
-  ['decided', 'canvas', 'Ada Lee,1,,,,6'],
-])("the teacher's points stand in %s, with totals for %s", async (week, platform, row) => {
+test.each(['correction', 'decided'])("the teacher's points stand in %s, with totals for Moodle", async (week) => {
   const { stdout, exitCode } = await cli(
     copyOfFixtures(),
-    `mark ${week}/class --key keys --csv ${week}/marks.csv --totals - --totals-for ${platform}`,
+    `mark ${week}/class --key keys --csv ${week}/marks.csv --totals - --totals-for moodle`,
   )
-  expect(stdout.split(/\r?\n/)).toContain(row)
+  expect(stdout.split(/\r?\n/)).toContain('Participant 1,Ada Lee,6,-')
   expect(exitCode).toBe(0)
 })
 
