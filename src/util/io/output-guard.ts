@@ -115,8 +115,9 @@ function beginningOf(path: string): string | null {
   const buffer = Buffer.allocUnsafe(BEGINNING_BYTES)
   try {
     const length = withOpenFile(path, 'r', (fd) => readSync(fd, buffer))
-    // Git or an editor may have added a byte-order mark, or changed the line endings.
-    return new TextDecoder().decode(buffer.subarray(0, length)).replaceAll('\r\n', '\n')
+    // Git or an editor may have added a byte-order mark, or changed the line endings. Excel saves "Unicode text" as UTF-16.
+    const isUtf16 = length >= 2 && buffer.readUInt16LE(0) === 0xfeff
+    return new TextDecoder(isUtf16 ? 'utf-16le' : 'utf-8').decode(buffer.subarray(0, length)).replaceAll('\r\n', '\n')
   } catch {
     return null
   }

@@ -33,6 +33,18 @@ export const BROWSER_LAB_BEGINNING =
 /** Other tools write the same first line. Our logs differ in that each event ends with its name, such as `(n1:42)`. */
 const SHIVIZ_BEGINNING = /^\(\?<host>.*\n\n(?:$|(\S+) \{.*\}\n.* \(\1(?:\/\d+)?:\d+\)\n)/
 
+const TOTALS_HEADER =
+  /^(?:student,total,(?:.*,)?note|Identifier,Full name,Grade,Last modified \(grade\)|Student,ID,SIS User ID,SIS Login ID,Section,Splitbrain),*$/
+
+/** Returns the header of a CSV file with commas, and without the quotes and the `sep=` line that a spreadsheet may add. */
+function plainHeaderOf(text: string): string {
+  const [first = '', second = ''] = text
+    .replaceAll('"', '')
+    .replace(/[;\t]/g, ',')
+    .split(/[\r\n]/, 2)
+  return first.startsWith('sep=') ? second : first
+}
+
 export const outputKinds = {
   /** Of `run`, `join` or `sim`. */
   json: {
@@ -52,10 +64,7 @@ export const outputKinds = {
   /** A column behind `note` is the teacher's, and must not be lost. */
   totals: {
     name: 'a table of totals',
-    recognises: (text) =>
-      /^student([,;\t])total\1(?:.*\1)?note\n|^Identifier,Full name,Grade,Last modified \(grade\)\n|^Student,ID,SIS User ID,SIS Login ID,Section,Splitbrain\n/.test(
-        text,
-      ),
+    recognises: (text) => TOTALS_HEADER.test(plainHeaderOf(text)),
   },
   /** `extra_data.not_marked` is our own field. The placeholder that `run_autograder` writes before it starts `mark` has it too. */
   gradescope: {
