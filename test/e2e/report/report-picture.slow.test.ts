@@ -136,7 +136,7 @@ describeInChromium("the report's picture", (visit) => {
       expect(await page.locator('#player').locator('img, [data-command], [data-tool], [role=menu], .invitation').count()).toBe(0)
       const style = await page.locator('.viewer').evaluate((box) => [getComputedStyle(box).colorScheme, box.scrollWidth - box.clientWidth])
       expect(style).toEqual([colorScheme, 0])
-      await page.locator('main > :not(#watch)').evaluateAll((others) => others.map((other) => other.remove()))
+      expect(await page.locator('#load .plot').count()).toBe(2)
       expect(await seriousFindings(page)).toEqual([])
     }
     await visit(url, look, { ...STILL, colorScheme, viewport: { width, height: 720 } })

@@ -15,6 +15,8 @@ class SvgElement {
   }
 
   setAttribute(name: string, value: unknown): void {
+    // Plot names each group after its kind of mark, such as "rect". ARIA allows no name on an element without a role.
+    if (name === 'aria-label' && this.name === 'g') return
     this.#attributes.set(name, String(value))
   }
 
@@ -60,5 +62,6 @@ export class SvgDocument {
 
 export function svgToHtml(element: unknown): Html {
   if (!(element instanceof SvgElement)) throw new Error('the plot was drawn into another document')
+  element.setAttribute('role', 'img')
   return element.toHtml()
 }
