@@ -47,7 +47,7 @@ export interface Period {
 type Send = Extract<RunEvent, { kind: 'send' }>
 type Mutable<T> = { -readonly [Field in keyof T]: T[Field] }
 
-/** Returns the events of the period's last cluster, after the faults that still hold at its start. `log` is in the order of time. */
+/** Returns the events of the period's last cluster, after the faults and conditions that still hold at its start. `log` is in the order of time. */
 export function eventsIn(log: readonly RunEvent[], { fromMs, untilMs }: Period): readonly RunEvent[] {
   const upToEnd = log.filter(({ atMs }) => atMs <= untilMs)
   const events = upToEnd.slice(upToEnd.findLastIndex(({ kind }) => kind === 'reset') + 1)
@@ -58,7 +58,13 @@ export function eventsIn(log: readonly RunEvent[], { fromMs, untilMs }: Period):
       return [{ ...event, atMs: fromMs, text: event.kind === 'crash' ? 'is down' : 'sleeps' }]
     return event.kind === 'fault' && event.sides !== undefined ? [{ ...event, atMs: fromMs }] : []
   })
-  return [...standing, ...events.filter(({ atMs }) => atMs >= fromMs)]
+  const conditions = conditionsAfter(events.filter(({ atMs }) => atMs < fromMs)).map((event) => ({ ...event, atMs: fromMs }))
+  return [...standing, ...conditions, ...events.filter(({ atMs }) => atMs >= fromMs)]
+}
+
+function conditionsAfter(events: readonly RunEvent[]): readonly RunEvent[] {
+  const changes = events.filter((event) => event.kind === 'condition')
+  return [...new Map(changes.map((change) => [change.text, change])).values()].filter(({ holds }) => holds)
 }
 
 /** A logical clock counts a receive and the send that it causes as two events. Without clocks they share a step, which saves room. */
@@ -134,11 +140,14 @@ class StepBuilder {
   }
 
   add(event: Exclude<RunEvent, { message: number }>): void {
-    if (event.kind === 'reset') return
+    if (event.kind === 'reset' || (event.kind === 'condition' && !event.holds)) return
     const { atMs, kind, text } = event
     const process = 'process' in event ? event.process : null
     const cause = kind === 'complete' || kind === 'elected' ? this.#recentReceive(event.process, atMs) : undefined
-    const fields = kind === 'elected' ? ({ kind: 'event', isElected: true } as const) : { kind: kind === 'note' ? 'event' : kind }
+    const fields =
+      kind === 'elected'
+        ? ({ kind: 'event', isElected: true } as const)
+        : { kind: kind === 'note' || kind === 'condition' ? 'event' : kind }
     if (cause === undefined) this.#push({ atMs, process, text, ...fields } as DrawnStep)
     else Object.assign(cause, { text, ...fields })
   }

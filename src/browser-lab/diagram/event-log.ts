@@ -5,7 +5,7 @@ import type { FaultEvent, HistoryEvent } from '../../history/event-types.ts'
 import { commandsOf } from '../../lab/language/commands/command-table.ts'
 import type { Run } from '../../lab/run/run.ts'
 import { DepartureReader } from '../../lab/sampling/departure-sampler.ts'
-import { isNode, isUserClient, PROBE } from '../../protocol/endpoint-ids.ts'
+import { isHelper, isNode, isUserClient, PROBE } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import { isIncarnationRefusal } from '../../protocol/message-display.ts'
 import { messagesOfDatagram } from '../../runtime/node/wire/datagram-summary.ts'
@@ -13,6 +13,7 @@ import { readSendTimestamp } from '../../runtime/node/wire/envelope.ts'
 import type { ObservedDatagram, ObservedNode, RunObserver } from '../../runtime/process/run-observer.ts'
 import type { RecordedRun } from '../run/recorded-run.ts'
 import { TICK_MS } from '../run/recording.ts'
+import { HelperConditions } from './helper-conditions.ts'
 import { QuorumReplies } from './quorum-replies.ts'
 import { MAX_RUN_EVENTS, type RunEvent, type RunEventBody } from './run-event.ts'
 
@@ -38,6 +39,7 @@ export class EventLog implements RunObserver {
   readonly #numbers = new Map<string, number>()
   #sentCount = 0
   #replies = new QuorumReplies()
+  #conditions = new HelperConditions()
   /** The processes that are down or asleep, and those that have come back before the lab has recorded that. */
   readonly #absent = new Map<EndpointId, 'crash' | 'sleep'>()
   readonly #returned = new Set<EndpointId>()
@@ -113,6 +115,7 @@ export class EventLog implements RunObserver {
     this.#onActivity(process)
     for (const message of this.#replies.countedBy(process, () => read().progress.reachedQuorums ?? []))
       this.#add({ kind: 'counted', message })
+    if (isHelper(process) && !this.#isBusy) for (const change of this.#conditions.changesIn(process, read().status)) this.#add(change)
     if (isElected) this.#add({ kind: 'elected', process, text: `becomes ${this.#run.lab.scene.leaderLabels.lead}` })
   }
 
@@ -133,6 +136,7 @@ export class EventLog implements RunObserver {
       this.#reader = this.#follow(run)
       this.#faultCount = 0
       this.#replies = new QuorumReplies()
+      this.#conditions = new HelperConditions()
       for (const known of [this.#numbers, this.#absent, this.#returned]) known.clear()
       this.#add({ kind: 'reset' })
     }

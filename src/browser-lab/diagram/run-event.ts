@@ -27,6 +27,8 @@ export type RunEventBody =
     }
   /** An event of the whole cluster. `sides` are those of a fault of the network. */
   | { readonly kind: 'fault' | 'recover' | 'note'; readonly text: string; readonly sides?: readonly (readonly EndpointId[])[] | undefined }
+  /** A condition that a helper reports has become true, or is true no longer. */
+  | { readonly kind: 'condition'; readonly text: string; readonly holds: boolean }
   /** A new cluster has replaced the old one. */
   | { readonly kind: 'reset' }
 

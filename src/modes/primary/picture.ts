@@ -6,21 +6,26 @@ import type { PictureSource } from '../../protocol/mode-picture.ts'
 import type { Picture, PictureArrow } from '../../protocol/public/types.ts'
 import { plural } from '../../util/plural.ts'
 import { formatEntryCount } from '../shared/node-status-readers.ts'
-import { chosenPanels } from '../shared/panel-setting.ts'
 import { picturedViews } from '../shared/pictured-views.ts'
-import { leasePanels, positionPanels } from './panels.ts'
+import { leasePicture } from './lease-picture.ts'
+import { replicaPicture } from './replica-picture.ts'
 import { activeMonitor, nodesWithFreshStatus, type PrimaryNodeView } from './view.ts'
+
+/** What each value of the setting `panel` adds to the picture. Its arrows replace that of the lease. */
+const SUBJECTS: Readonly<Record<string, (source: PictureSource) => Picture>> = { lease: leasePicture, positions: replicaPicture }
 
 export function primaryPicture(source: PictureSource): Picture {
   const views = picturedViews(source)
   const servers = nodesWithFreshStatus(views)
   const primaries = servers.filter(({ status }) => status.role === 'primary')
   const backups = servers.filter(({ status }) => status.role === 'backup')
+  const menus = backups.map(({ id }) => [id, { commands: { 'Promote to primary': `promote ${id}` } }])
+  const subject = SUBJECTS[source.settings.panel ?? '']?.(source) ?? {}
   return {
-    ...chosenPanels(source, { lease: leasePanels, positions: positionPanels }),
     caption: captionOf(primaries, servers),
-    arrows: [...primaries.flatMap(shipments), ...leaseArrows(primaries, views)],
-    nodes: Object.fromEntries(backups.map(({ id }) => [id, { commands: { 'Promote to primary': `promote ${id}` } }])),
+    ...subject,
+    arrows: [...primaries.flatMap(shipments), ...(subject.arrows ?? leaseArrows(primaries, views))],
+    nodes: { ...Object.fromEntries(menus), ...subject.nodes },
   }
 }
 

@@ -16,6 +16,13 @@ import { ServerLog } from './storage/server-log.ts'
 import type { IncomingSnapshot, PrimarySnapshot, SnapshotWrite } from './storage/snapshot-state.ts'
 import { encodeEntry, encodeRoleMapRecord, type PrimaryLogEntry } from './storage/wal-records.ts'
 
+export interface LatestRead {
+  readonly client: EndpointId
+  readonly key: string
+  /** Absent if the server refused the read. */
+  readonly value?: string | null | undefined
+}
+
 export class ServerState {
   readonly id: EndpointId
   readonly bug: PrimaryBug
@@ -45,6 +52,8 @@ export class ServerState {
    */
   promised = 0
   reads = 0
+  /** The latest read of a user's client, for the picture. */
+  latestRead: LatestRead | null = null
   /**
    * Number of entries discarded because a newer primary lacks them. `discardedAnswered` counts those that had been acknowledged to clients.
    */

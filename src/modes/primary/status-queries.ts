@@ -7,7 +7,7 @@ import { EMPTY_DIGEST, extendDigest, formatDigest } from '../shared/replication/
 import { termRuns } from '../shared/replication/term-runs.ts'
 import { truncate, truncateForReply } from '../shared/value-truncation.ts'
 import type { RoleMap } from './role-map.ts'
-import type { ServerState } from './server-state.ts'
+import type { LatestRead, ServerState } from './server-state.ts'
 import { canServe } from './serving/lease.ts'
 import type { LogChecksum } from './storage/server-log.ts'
 import type { PrimaryLogEntry } from './storage/wal-records.ts'
@@ -57,6 +57,7 @@ export interface PrimaryNodeStatus extends BriefPrimaryStatus {
   readonly followers: readonly FollowerStatus[]
   /** What the newest log entries hold, oldest first. */
   readonly labels: readonly string[]
+  readonly latestRead?: LatestRead | null
   readonly marks: readonly LogChecksum[]
   readonly dropped: Readonly<Record<string, number>>
 }
@@ -96,7 +97,7 @@ export function roleOf({ id, map, replicas }: ServerState): PrimaryRole {
 }
 
 function status(state: ServerState): PrimaryNodeStatus {
-  const { log, primaryState, options, nowUs } = state
+  const { log, primaryState, options, nowUs, latestRead } = state
   return Object.assign(briefStatus(state), {
     followers: [...(primaryState?.followers.values() ?? [])].map(({ id, match, lastAckUs: heardUs, sending }) => ({
       id,
@@ -105,6 +106,7 @@ function status(state: ServerState): PrimaryNodeStatus {
       copy: sending === null ? null : { chunks: sending.window.requested ?? 0, of: sending.window.total },
     })),
     labels: entryLabels(log.first, log.last, (index) => log.entry(index)?.command),
+    latestRead: latestRead && { ...latestRead, value: latestRead.value && truncate(latestRead.value, MAX_VALUE_CHARACTERS) },
     marks: log.marks.slice(-16),
     dropped: state.dropped.size === 0 ? {} : Object.fromEntries(state.dropped),
   })

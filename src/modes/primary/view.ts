@@ -81,7 +81,11 @@ export const subjects: readonly SubjectSpec[] = [
   hiddenInTable(nodeSubject('epoch-known', 'the newest epoch that the server knows', ({ epoch }) => epoch)),
   nodeSubject('last', 'the index of the last entry in the log', ({ last }) => last),
   nodeSubject('lag', 'how many entries of the primary the server lacks', (status, _id, nodes) => lagOf(status, nodes)),
-  nodeSubject('lease', "the time left on the primary's lease, in milliseconds", ({ leaseMs }) => leaseMs),
+  processSubject(
+    'lease',
+    "the time left on the primary's lease, in milliseconds, by the clock of the primary or of the monitor",
+    ({ status }) => (asPrimaryNodeStatus(status) ?? asMonitorStatus(status))?.leaseMs ?? null,
+  ),
   hiddenInTable(
     nodeSubject(
       'discarded',

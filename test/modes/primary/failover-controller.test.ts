@@ -229,3 +229,34 @@ describe('promote', () => {
     expect(watched.map.primary).toBe('n3')
   })
 })
+
+describe('the reported leases', () => {
+  test('a deposed primary holds its lease until that runs out, and is reported until it has stepped down', () => {
+    const watched = running({ lease: '3s' })
+    watched.ping(['n1'])
+    const { epoch } = watched.map
+    watched.pass(2 * SECOND, ['n2', 'n3'])
+    expect(watched.status).toMatchObject({ map: { primary: null }, leaseHolder: 'n1', leaseMs: 1_000, expiredLeases: [] })
+    watched.pass(2 * SECOND, ['n2', 'n3'])
+    watched.ping(['n1'], { epoch })
+    expect(watched.status).toMatchObject({ leaseHolder: 'n2', expiredLeases: ['n1'] })
+    watched.ping(['n1'])
+    expect(watched.status).toMatchObject({ leaseHolder: 'n2', expiredLeases: [] })
+  })
+
+  test('a primary that was not replaced renews a lease that has run out', () => {
+    const watched = running({ failover: 'manual' })
+    watched.ping(['n1'])
+    watched.pass(3 * SECOND, ['n2', 'n3'])
+    expect(watched.status).toMatchObject({ leaseHolder: null, leaseMs: 0, expiredLeases: ['n1'] })
+    watched.ping(['n1'])
+    expect(watched.status).toMatchObject({ leaseHolder: 'n1', expiredLeases: [] })
+  })
+
+  test('no lease runs out with lease=off', () => {
+    const watched = running({ lease: 'off' })
+    watched.ping(['n1'])
+    watched.pass(3 * SECOND, ['n2', 'n3'])
+    expect(watched.status).toMatchObject({ map: { primary: 'n2' }, leaseHolder: null, expiredLeases: [] })
+  })
+})

@@ -77,7 +77,7 @@ export class FailoverController implements ControllerLogic {
     // Without a stored record, the longest outstanding lease is unknown. Assuming 0 is safe, because `#rebuildInSyncSet` waits for all
     // lease holders to step down.
     this.#leaseBoundUs = newest?.leaseUs ?? 0
-    this.#leases.inherit(this.#nowUs, newest === null ? 0 : (newest.leaseUs ?? this.#leaseUs))
+    this.#leases.inherit(this.#nowUs, newest === null ? 0 : (newest.leaseUs ?? this.#leaseUs), this.#map.primary)
     if (newest !== null) reached(situations.monitorRestored)
   }
 
@@ -87,6 +87,7 @@ export class FailoverController implements ControllerLogic {
   }
 
   get status(): MonitorStatus {
+    const expiredLeases = this.#leases.expired(this.#nowUs)
     return {
       role: 'monitor',
       epoch: this.#map.epoch,
@@ -96,6 +97,9 @@ export class FailoverController implements ControllerLogic {
       silent: this.#servers.filter((id) => !this.#failureDetector.isAlive(id)),
       quiet: this.#servers.filter((id) => !this.#failureDetector.wasHeardRecently(id)),
       leaseMs: Math.round(this.#leases.remainingUs(this.#nowUs) / 1_000),
+      leaseHolder: this.#leases.holder(this.#nowUs),
+      expiredLeases,
+      conditions: expiredLeases.map((id) => `the lease of ${id} has run out`),
       waitsFor: this.#map.primary === null ? this.#blockedReason : null,
       deadEnd: failoverDeadEndOf(this.#failoverState),
       lost: this.#servers.filter((id) => this.#failureDetector.hasLostDisk(id)),
@@ -158,8 +162,8 @@ export class FailoverController implements ControllerLogic {
     const confirms = from === this.#map.primary && life === this.#map.life && !ping.lost
     if (confirms) {
       this.#storeLeaseBound()
-      this.#leases.grant(this.#nowUs, this.#leaseUs)
-    }
+      this.#leases.grant(this.#nowUs, this.#leaseUs, from)
+    } else if (ping.epoch === this.#map.epoch) this.#leases.forget(from)
     this.#previousInSync = confirms ? [] : this.#previousInSync.filter((id) => id !== from || !ping.lost)
     // Two kinds of reply need a leadership check first: one that confirms a primary, and one to a wiped server, which takes it as proof
     // that the monitors know of its disk loss.
@@ -272,7 +276,7 @@ export class FailoverController implements ControllerLogic {
     this.#previousInSync = this.#inSync.filter((id) => id !== chosen && !this.#failureDetector.hasLostDisk(id))
     this.#promoteTarget = null
     this.#outgoing = null
-    this.#leases.release()
+    this.#leases.release(this.#nowUs)
     this.#failureDetector.clearLostTail(chosen)
     const others = candidates.filter((id) => id !== chosen)
     this.#publishRoleMap(chosen, others, epoch + 1, inSync)

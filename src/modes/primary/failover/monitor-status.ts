@@ -16,6 +16,12 @@ export interface MonitorStatus {
   readonly quiet: readonly EndpointId[]
   /** What is left of the last lease that it has granted, on its own clock. */
   readonly leaseMs?: number
+  /** The server whose lease is running. During a failover, that is the deposed primary. */
+  readonly leaseHolder?: EndpointId | null
+  /** The servers whose lease has run out, and that have not reported since that they have stepped down. */
+  readonly expiredLeases?: readonly EndpointId[]
+  /** What the page's space-time diagram marks from the moment at which it becomes true. */
+  readonly conditions?: readonly string[]
   /** Why no primary can be appointed yet; null if there is a primary. */
   readonly waitsFor: string | null
   /** Set if lost disks keep the cluster from having a primary until an operator acts. */

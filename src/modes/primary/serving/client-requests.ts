@@ -1,6 +1,6 @@
 /** Handles client requests on a server: opening a session, writes and reads. */
 import { isOperand, operationsOf } from '../../../models/operations.ts'
-import { PROBE_KEY } from '../../../protocol/endpoint-ids.ts'
+import { isUserClient, PROBE_KEY } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { reached } from '../../../protocol/situations.ts'
 import { isTooLarge } from '../../../protocol/size-limits.ts'
@@ -116,32 +116,33 @@ function replyOf(
   return { type: 'reply', request, heard: attempt, ...result, term: map.epoch, leader: map.primary, life: incarnation, at }
 }
 
-export function handleRead(state: ServerState, client: EndpointId, { request, attempt, key, seen }: MessageOfType<'read'>): void {
-  const { primaryState, options, nowUs } = state
+export function handleRead(state: ServerState, client: EndpointId, read: MessageOfType<'read'>): void {
+  const { primaryState } = state
+  const { request, attempt, key } = read
   const origin = { client, request, attempt }
-  const result: StoreResult = { status: 'ok', value: state.store.read(key), session: 0 }
-  if (primaryState !== null && canServe(state, 'request')) {
-    if (state.bug === 'local-reads') {
-      state.reads++
-      state.send(client, replyOf(state, origin, result))
-    } else if (primaryState.pending.length >= MAX_PENDING_REPLIES) refuseClient(state, origin, 'overloaded', true)
-    else holdReply(state, primaryState, origin, result, false, confirmingRound(state, primaryState))
-    return
-  }
-  const isProbe = key === PROBE_KEY
-  if (isProbe && nowUs - state.lastServingHeartbeatUs < options.silenceUs) {
-    // Answer the health probe: a backup counts as healthy while it follows a serving primary.
+  const value = state.store.read(key)
+  const result: StoreResult = { status: 'ok', value, session: 0 }
+  const code = readRefusal(state, read)
+  if (isUserClient(client)) state.latestRead = { client, key, value: code === null ? value : undefined }
+  if (code !== null) refuseClient(state, origin, code, true)
+  else if (primaryState === null || !canServe(state, 'request')) state.send(client, replyOf(state, origin, result))
+  else if (state.bug === 'local-reads') {
+    state.reads++
     state.send(client, replyOf(state, origin, result))
-    return
-  }
+  } else holdReply(state, primaryState, origin, result, false, confirmingRound(state, primaryState))
+}
+
+function readRefusal(state: ServerState, { key, seen }: MessageOfType<'read'>): RefusalCode | null {
+  const { primaryState, options, nowUs } = state
+  if (primaryState !== null && canServe(state, 'request'))
+    return state.bug !== 'local-reads' && primaryState.pending.length >= MAX_PENDING_REPLIES ? 'overloaded' : null
+  const isProbe = key === PROBE_KEY
+  // Answer the health probe: a backup counts as healthy while it follows a serving primary.
+  if (isProbe && nowUs - state.lastServingHeartbeatUs < options.silenceUs) return null
   // Only the primary may answer the health probe's read, or the probe could pass while no server accepts writes.
   const onlyPrimary = options.reads === 'primary' || isProbe
-  if (primaryState !== null && onlyPrimary) {
-    refuseClient(state, origin, 'no-lease', true)
-    return
-  }
-  if (onlyPrimary || state.lost || isBehind(state, seen)) refuseClient(state, origin, 'no-leader', true)
-  else state.send(client, replyOf(state, origin, result))
+  if (primaryState !== null && onlyPrimary) return 'no-lease'
+  return onlyPrimary || state.lost || isBehind(state, seen) ? 'no-leader' : null
 }
 
 /**
