@@ -53,19 +53,19 @@ function barOf({ id, leftMs }: Lease, scaleMs: number): PictureRow {
     { text: ' ', colour: 0, size: leftMs },
     { text: ' ', tentative: true, size: scaleMs - leftMs },
   ]
-  return { label: `${id}: ${leftMs === 0 ? 'has run out' : `${seconds(leftMs)} left`}`, items: parts.filter(({ size }) => size > 0) }
+  return { label: `${id}: ${leftMs === 0 ? 'ran out' : `${seconds(leftMs)} left`}`, items: parts.filter(({ size }) => size > 0) }
 }
 
 /** Items would hide the value of a running server, and a server that does not run shows no label. */
 function nodeOf({ id, leftMs }: Lease, source: PictureSource): PictureNode {
   const isLive = stateOf(id, source) === 'live'
-  if (leftMs > 0) return isLive ? {} : { holds: [{ text: `lease ${seconds(leftMs)}`, colour: 0 }] }
+  if (leftMs > 0) return isLive ? {} : { holds: [{ text: `${seconds(leftMs)} of lease`, colour: 0 }] }
   return isLive ? { label: RAN_OUT, style: 'bad' } : { holds: [{ text: RAN_OUT, style: 'bad' }] }
 }
 
 function arrowsOf(leases: readonly Lease[], monitor: EndpointId, source: PictureSource): readonly PictureArrow[] {
   const held = leases.filter(({ id, leftMs }) => leftMs > 0 && stateOf(id, source) === 'live')
-  return held.map(({ id, leftMs }) => ({ from: monitor, to: id, label: `lease ${seconds(leftMs)}`, style: 'strong' }))
+  return held.map(({ id, leftMs }) => ({ from: monitor, to: id, label: `${seconds(leftMs)} lease`, style: 'strong' }))
 }
 
 function stateOf(id: EndpointId, { processes }: PictureSource): PicturedProcess['state'] | undefined {

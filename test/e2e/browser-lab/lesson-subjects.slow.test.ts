@@ -14,7 +14,7 @@ const SUBJECTS = [
   ['dynamo/map-on-every-node', 2, /v6.*v6.*v6.*v5.*v5.*v6/s],
   ['dynamo/sloppy-and-hints', 2, /(n\d)\s*dead\s*1\. replica.*4\. fallback.*hint for \1/s],
   ['primary/back-in-time', 11, /monday\s+✓\s+✓\s+✓.*tuesday\s+✓\s+✓\s+–.*wednesday\s+✓\s+✓\s+–/s],
-  ['primary/nap-longer-than-the-lease', 6, /n1: has run out\s*$/],
+  ['primary/nap-longer-than-the-lease', 6, /n1: ran out\s*$/],
   ['clients/retries-once', 6, /(c1\s+#2\s+101.*){3}/s],
   ['spark/lost-partition', 4, /input 1.*again.*(cached.*){3}/s],
   ['sharded/table-who-is-asked', 3, /n1: not asked.*101.*104.*n2: asked.*102.*103/s],
