@@ -38,8 +38,9 @@ function markerOf(points: Points): CliModules['markLabs'] {
 async function marked(...flags: readonly string[]) {
   const folder = mkdtempSync(join(tmpdir(), 'splitbrain-totals-'))
   const [marks, totals] = [join(folder, 'marks.csv'), join(folder, 'totals.csv')]
-  const mark = (points: Points): Promise<number> =>
-    main(['mark', 'a.md', '--key', 'k', '--csv', marks, '--totals', totals, ...flags], testContext({ markLabs: markerOf(points) }).context)
+  const env = { XDG_STATE_HOME: join(folder, 'state') }
+  const args = ['mark', 'a.md', '--key', 'k', '--csv', marks, '--totals', totals, ...flags]
+  const mark = (points: Points): Promise<number> => main(args, testContext({ markLabs: markerOf(points) }, { env }).context)
   const edit = (file: string, change: Change): void => writeFileSync(file, change(readFileSync(file, 'utf8')))
   expect(await mark(FIRST)).toBe(0)
   return {
@@ -48,7 +49,7 @@ async function marked(...flags: readonly string[]) {
     marks: (): string => readFileSync(marks, 'utf8'),
     editTotals: (change: Change): void => edit(totals, change),
     correctTable: (): void => edit(marks, (text) => text.replace('attack,2.5', 'attack,1.5')),
-    deleteRecord: (): void => rmSync(join(folder, '.totals.csv.splitbrain')),
+    deleteRecord: (): void => rmSync(env.XDG_STATE_HOME, { recursive: true }),
     deleteTotals: (): void => rmSync(totals),
   }
 }

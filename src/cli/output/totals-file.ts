@@ -1,14 +1,17 @@
 /**
  * Writes the file of totals, unless someone has edited it. The table of marks cannot tell that, since the teacher may have corrected the
- * table since. So a hidden file beside the totals records the hashes of the rows that were written.
+ * table since. So a file in the state folder records the hashes of the rows that were written.
  */
+import { createHash } from 'node:crypto'
 import { readFileSync, writeFileSync } from 'node:fs'
-import { basename, dirname, join } from 'node:path'
+import { dirname, join, resolve } from 'node:path'
 import { editedRows, readTotalsRows, type TotalsRow } from '../../course/marking/csv/totals-edits.ts'
 import { sanitiseLine } from '../../course/marking/mark-row.ts'
 import { attempt } from '../../util/attempt.ts'
 import { exit } from '../../util/exit-code-table.ts'
+import { makeFolder } from '../../util/io/make-folder.ts'
 import { isStoredFile } from '../../util/io/output-guard.ts'
+import { stateFolder } from '../../util/io/state-folder.ts'
 import { decodeText } from '../../util/io/text-decoding.ts'
 import { type CliContext, printLine } from '../context.ts'
 import { writeOutputOrPrint } from './output-files.ts'
@@ -18,19 +21,20 @@ const MAX_NAMED_ROWS = 5
 /** `earlier` are the files that the table gave before this run. They recognise a file without a record. Returns an exit code. */
 export function writeTotals(context: CliContext, file: string, text: string, earlier: readonly string[]): number {
   const isStored = (): boolean => file !== '-' && isStoredFile(file)
-  const refusal = isStored() ? refusalOf(file, [text, ...earlier]) : null
+  const recordPath = recordPathOf(file, context.env)
+  const refusal = isStored() ? refusalOf(file, recordPath, [text, ...earlier]) : null
   if (refusal !== null) {
     printLine(context.stderr, `splitbrain: ${refusal}`)
     return exit.usage
   }
   writeOutputOrPrint(context, file, text)
   // Without its record, the file is only refused more often, so a read-only folder is no error.
-  if (isStored()) attempt(() => writeFileSync(recordPathOf(file), hashesOf(text).join('\n')))
+  if (isStored()) attempt(() => writeRecord(recordPath, text))
   return exit.passed
 }
 
-function refusalOf(file: string, ofTable: readonly string[]): string | null {
-  const record = attempt(() => readFileSync(recordPathOf(file), 'utf8').split(/\s+/).filter(Boolean))
+function refusalOf(file: string, recordPath: string, ofTable: readonly string[]): string | null {
+  const record = attempt(() => readFileSync(recordPath, 'utf8').split(/\s+/).filter(Boolean))
   // A wrong encoding can only make a name differ, and then the file is kept.
   const rows = attempt(() => readTotalsRows(decodeText(readFileSync(file), 'windows-1252').text))
   if (rows === undefined) return `${file} is not replaced, since it cannot be read as text. Rename or delete it, and mark again`
@@ -52,6 +56,11 @@ function hashesOf(text: string): string[] {
   return readTotalsRows(text).map(({ hash }) => hash)
 }
 
-function recordPathOf(file: string): string {
-  return join(dirname(file), `.${basename(file)}.splitbrain`)
+function writeRecord(path: string, text: string): void {
+  makeFolder(dirname(path), 0o700)
+  writeFileSync(path, hashesOf(text).join('\n'))
+}
+
+function recordPathOf(file: string, env: CliContext['env']): string {
+  return join(stateFolder(env), 'totals', createHash('sha256').update(resolve(file)).digest('hex').slice(0, 32))
 }

@@ -15,7 +15,7 @@ export interface FoundWork {
 }
 
 /** What operating systems and tools leave in any folder. */
-const METADATA = /^(?:\.git|(?:\..+)?\.splitbrain|\.DS_Store|\._.*|__MACOSX|Thumbs\.db|desktop\.ini)$/
+const METADATA = /^(?:\.git|\.splitbrain|\.DS_Store|\._.*|__MACOSX|Thumbs\.db|desktop\.ini)$/
 
 /** `ownFiles` are the teacher's key and table, which need no warning. */
 export function warningsAbout({ searched, submissions, expected, warnings = [] }: FoundWork, ownFiles: readonly string[]): string[] {
