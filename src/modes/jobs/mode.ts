@@ -32,7 +32,7 @@ import { asJobServerStatus, jobsStatusRow, subjects, summarize } from './view.ts
 
 export const jobs: MachineMode = {
   name: 'jobs',
-  settings: [...settings, panelSetting('lineage')],
+  settings: [...settings, panelSetting('lineage', 'rounds')],
   presets: {},
   bugs,
   situations: [situations, taskSituations, sparkSituations].flatMap((declared) => Object.values(declared)),

@@ -19,6 +19,7 @@ import { JobInbox, type ReplyAddress } from './rpc/rpc-receiver.ts'
 import { LiveJobsOptions, valueForServer } from './settings.ts'
 import { situations } from './situations.ts'
 import { SparkExecutor } from './spark/executor.ts'
+import type { SparkWorkerStatus } from './spark/worker-status.ts'
 
 /**
  * If a job's timer fires late, the next job's start is backdated by up to this much to make up for it. A longer delay means that the
@@ -51,6 +52,9 @@ export interface JobServerStatus {
   readonly tasks: MapReduceWorkerStatus
   /** How many partitions of a Spark job this server has in its cache. */
   readonly cached: number
+  /** Null unless this server works on a Spark job. */
+  readonly spark: SparkWorkerStatus | null
+  readonly incarnation: number
   readonly samples: WorkerSamples | null
 }
 
@@ -137,9 +141,23 @@ export class JobServer extends DisklessMachine {
       slots,
       tasks: this.#worker.status,
       cached: this.#sparkExecutor.cachedPartitions,
+      spark: this.#sparkStatus,
+      incarnation: this.#worker.incarnation,
       samples: this.#inMemoryExecutor.samples,
     }
     return status
+  }
+
+  get #sparkStatus(): SparkWorkerStatus | null {
+    const { jobConfig, runningTasks } = this.#worker
+    if (jobConfig?.spark === undefined) return null
+    const running = runningTasks.map(({ order: { attempt, number: round, partition = 0 }, isFetching }) => ({
+      attempt,
+      round,
+      partition,
+      isFetching,
+    }))
+    return { isWide: jobConfig.functions === 'ranks', running, held: this.#sparkExecutor.held }
   }
 
   protected override start(incarnation: number): void {

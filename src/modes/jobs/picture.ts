@@ -17,6 +17,8 @@ import { taskOverviewOf } from './mapreduce/task-overview.ts'
 import { bestCoordinatorStatus } from './mapreduce/view.ts'
 import { type JobsOptions, parseJobsOptions, valueForServer } from './settings.ts'
 import { lineagePanel } from './spark/lineage-panel.ts'
+import { checkpointItems, inputArrows, type WorkerLook, workerLooks } from './spark/partition-picture.ts'
+import { roundTimesPanel } from './spark/round-times-panel.ts'
 import { asBalancerStatus, asJobServerStatus, isFull } from './view.ts'
 
 /** A longer queue is drawn as one box with its length, so that the picture stays small. */
@@ -36,6 +38,11 @@ export function jobsPicture(source: PictureSource): Picture {
   const job = taskOverviewOf(status)
   const ids = servers.map(({ id }) => id)
   const flow = dataFlow(status, servers)
+  const sparkJob = isSparkJob(status) ? status : null
+  const looks = workerLooks(sparkJob, servers)
+  // A lab that has chosen a panel of Spark uses Spark's terms before its first job too.
+  const isSpark = job === null ? (source.settings.panel ?? 'usual') !== 'usual' : sparkJob !== null
+  const driver = coordinators.find((view) => view.status === status)?.id
   const hasBalanced = balancers.some((balancer) => asBalancerStatus(balancer.status)?.chosen.length)
   const linked = job !== null ? coordinators : hasBalanced ? balancers : [...coordinators, ...balancers]
   // The renderer draws a Spark job's grid from the scene.
@@ -44,40 +51,54 @@ export function jobsPicture(source: PictureSource): Picture {
     caption: truncate(queueCaption(views, options.policy) ?? jobCaption(job, coordinators), MAX_CAPTION_LENGTH),
     tiers: [
       { name: '', members: [...coordinators, ...balancers].map(({ id }) => id) },
-      ...(flow?.tiers ?? [{ name: 'servers', members: ids }]),
+      ...(flow?.tiers ?? [{ name: isSpark ? 'workers' : 'servers', members: ids }]),
     ],
     links: linked.flatMap((helper) => (flow?.tiers?.[0]?.members ?? ids).map((id) => [helper.id, id] as const)),
-    arrows: [...balancers.flatMap(openJobArrows), ...(flow?.arrows ?? [])],
+    arrows: [
+      ...balancers.flatMap(openJobArrows),
+      ...(flow?.arrows ?? []),
+      ...(sparkJob && driver ? inputArrows(sparkJob, driver, servers) : []),
+    ],
     nodes: Object.fromEntries([
-      ...servers.map((server, place) => [server.id, serverNode(server, options, job === null ? differences(place, options) : [])]),
+      ...servers.map((server, place) => [
+        server.id,
+        serverNode(server, options, job === null ? differences(place, options) : [], looks[place]),
+      ]),
       ...balancers.map((balancer) => [
         balancer.id,
         { ...balancerNode(balancer, options.policy === 'pull'), ...(job !== null && !hasBalanced && UNUSED) },
       ]),
-      ...coordinators.map(({ id, status }) => [
-        id,
-        {
-          label: asCoordinatorStatus(status)?.role,
-          commands: { 'Count letters': 'job count lines="aba abc cd"' },
-          ...(job === null && hasBalanced && UNUSED),
-        },
-      ]),
+      ...coordinators.map((view) => [view.id, { ...coordinatorNode(view, isSpark), ...(job === null && hasBalanced && UNUSED) }]),
     ]),
     panels: flow?.panels ?? tasks,
     focus: flow === null ? undefined : 'panels',
-    ...chosenPanels(source, { lineage: () => (isSparkJob(status) && status.job !== 'ranks' ? [lineagePanel(status)] : []) }),
+    ...chosenPanels(source, {
+      lineage: () => (sparkJob === null || sparkJob.job === 'ranks' ? [] : [lineagePanel(sparkJob)]),
+      rounds: () => (sparkJob === null ? [] : [roundTimesPanel(sparkJob)]),
+    }),
   }
 }
 
-function serverNode({ id, status }: NodeView, { broken }: JobsOptions, traits: readonly string[]): PictureNode {
+function coordinatorNode({ status }: NodeView, isSpark: boolean): PictureNode {
+  const coordinator = asCoordinatorStatus(status)
+  return {
+    label: isSpark && coordinator?.role === 'coordinator' ? 'driver' : coordinator?.role,
+    holds: isSparkJob(coordinator) ? checkpointItems(coordinator) : undefined,
+    commands: { 'Count letters': 'job count lines="aba abc cd"' },
+  }
+}
+
+function serverNode({ id, status }: NodeView, { broken }: JobsOptions, traits: readonly string[], spark?: WorkerLook): PictureNode {
   const server = asJobServerStatus(status)
-  if (server === null) return { holds: [] }
-  const { waiting, running, done, tasks, cached } = server
+  if (server === null) return { holds: spark?.holds ?? [] }
+  const { waiting, running, done } = server
+  // The tasks of a Spark job are drawn as partitions.
+  const tasks = server.spark === null ? server.tasks : { doing: [], holds: [] }
   const isBroken = broken.includes(id)
   const jobs = running === 0 ? [] : [running === 1 ? 'job' : `${running} jobs`]
   const work = [...jobs, ...tasks.doing]
   const outputs = tasks.holds.length > MAX_MAP_OUTPUTS ? [`${tasks.holds.length} maps`] : tasks.holds.map((number) => `map ${number}`)
-  const activity = waiting > 0 ? `${waiting} waiting` : done > 0 ? `${done} done` : work.length > 0 ? 'busy' : 'idle'
+  const activity = waiting > 0 ? `${waiting} waiting` : done > 0 ? `${done} done` : work.length > 0 ? 'busy' : (spark?.label ?? 'idle')
   return {
     label: isBroken ? 'broken' : isFull(server) ? `full: ${waiting}` : activity,
     style: isBroken ? 'bad' : isFull(server) ? 'warn' : undefined,
@@ -86,7 +107,7 @@ function serverNode({ id, status }: NodeView, { broken }: JobsOptions, traits: r
       ...work.map((text): PictureItem => ({ text: `▸${text}`, style: 'strong' })),
       ...queueItems(waiting),
       ...outputs.map((text): PictureItem => ({ text, style: 'good' })),
-      ...(cached > 0 ? [`${cached} cached`] : []),
+      ...(spark?.holds ?? []),
     ],
   }
 }

@@ -9,6 +9,7 @@ import type { TaskOutcome } from '../mapreduce/worker/worker.ts'
 import { isCheckpointRound, type SparkOptions } from './job-options.ts'
 import { contributionsOf, INITIAL_RANK, PAGES, type PageRank, POINTS, pointAt, rowsOf, sumByPage, sumPoints } from './programs.ts'
 import { situations } from './situations.ts'
+import type { PartitionCopy } from './worker-status.ts'
 
 /** Reading a partition from the store, or writing one to it, takes this many times as long as computing one round of it. */
 const STORE_COST = 4
@@ -18,6 +19,12 @@ export type SumOutput = readonly [sum: number, wasLoaded: boolean]
 
 export class SparkExecutor extends InMemoryExecutor {
   readonly #cache = new Map<number, number[]>()
+  #held: readonly PartitionCopy[] = []
+
+  /** The cached partitions, or the shuffle output. */
+  get held(): readonly PartitionCopy[] {
+    return this.#held
+  }
 
   get cachedPartitions(): number {
     return this.#cache.size
@@ -36,7 +43,7 @@ export class SparkExecutor extends InMemoryExecutor {
   }
 
   /** Runs a task of `sums`, whose `lines` hold the total of the round before. */
-  #sum({ partitions, cache }: SparkOptions, { number: round, partition = 0, lines }: TaskAssignment): string {
+  #sum({ partitions, cache }: SparkOptions, { attempt, number: round, partition = 0, lines }: TaskAssignment): string {
     const cached = this.#cache.get(partition)
     if (cached !== undefined) reached(situations.cacheHit)
     let points = cached ?? rowsOf(POINTS, partition, partitions).map(pointAt)
@@ -45,6 +52,7 @@ export class SparkExecutor extends InMemoryExecutor {
     // The sums are the same until a partition is loaded again.
     if (this.options.bug === 'change-cached' && cache) [points, offset] = [points.map((point) => point + 1), 0]
     if (cache) this.#cache.set(partition, points)
+    if (cache && cached === undefined) this.#held = [...this.#held, { attempt, round, partition }]
     const output: SumOutput = [sumPoints(points, offset, Number(lines)), cached === undefined]
     return JSON.stringify(output)
   }
@@ -59,6 +67,7 @@ export class SparkExecutor extends InMemoryExecutor {
       order.attempt,
       pieces.map((piece) => JSON.stringify(piece)),
     )
+    this.#held = [...this.#held, { attempt: order.attempt, round: order.number, partition: order.partition ?? 0 }]
     return order.number === rounds || isCheckpointRound(spark, order.number) ? JSON.stringify(ranks) : null
   }
 
@@ -75,5 +84,6 @@ export class SparkExecutor extends InMemoryExecutor {
   override discardJob(): void {
     super.discardJob()
     this.#cache.clear()
+    this.#held = []
   }
 }

@@ -2,6 +2,7 @@
 import type { JobProgress, ViewSpan } from '../../../protocol/display-types.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { SparkJobStatus } from '../mapreduce/coordinator/coordinator-status.ts'
+import { PartitionCopies } from './partition-copies.ts'
 
 export interface PartitionState {
   /** `again` is a run of a partition that was lost; `needed` is a lost partition that the result depends on. */
@@ -30,6 +31,7 @@ const CELLS: Readonly<Record<PartitionState['state'], readonly [sign: string, st
   lost: ['x', 'dim', 'lost'],
   checkpoint: ['#', 'strong', 'checkpoint'],
 }
+const RECOMPUTED = ['n1*', 'warn', 'recomputed'] as const
 const LABEL_WIDTH = 8
 
 export function formatSparkProgress({ job, failure, spark }: SparkJobStatus): string {
@@ -42,19 +44,23 @@ export function sparkProgressOf(status: SparkJobStatus): JobProgress {
   const { spark, tasks } = status
   const rounds = Array.from({ length: spark.rounds }, (_, i) => i + 1)
   const width = 2 + Math.max(2, ...tasks.flatMap(({ attempts }) => attempts.map(([, worker]) => worker.length)))
+  const { recomputed } = new PartitionCopies(status)
   const label = (text: string): ViewSpan => ({ text: text.padEnd(LABEL_WIDTH), style: 'dim' })
   const cell = (text: string, style: ViewSpan['style']): ViewSpan => ({ text: text.padEnd(width), style })
   const partitionRow = (cachedAt: EndpointId | null, partition: number): readonly ViewSpan[] => [
     label(`part ${partition + 1}`),
     ...rounds.map((round) => {
       const { state, worker } = partitionStateOf(status, round, partition)
-      const [sign, style] = CELLS[state]
+      const isRecomputed = worker !== null && recomputed.some((copy) => copy.round === round && copy.partition === partition)
+      const [sign, style] = isRecomputed && (state === 'done' || state === 'checkpoint') ? RECOMPUTED : CELLS[state]
       return cell(sign.replace('n1', worker ?? ''), style)
     }),
     ...(spark.cache ? [{ text: cachedAt ?? '-', style: cachedAt === null ? 'dim' : 'good' } as const] : []),
   ]
   const grid = [
-    Object.values(CELLS).flatMap(([sign, style, legend]) => (legend === '' ? [] : [{ text: `${sign} ${legend}  `, style }])),
+    [...Object.values(CELLS), ...(recomputed.length > 0 ? [RECOMPUTED] : [])].flatMap(([sign, style, legend]) =>
+      legend === '' ? [] : [{ text: `${sign} ${legend}  `, style }],
+    ),
     [
       label('round'),
       ...rounds.map((round) => cell(String(round), 'dim')),

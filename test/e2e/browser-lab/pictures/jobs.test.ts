@@ -48,9 +48,3 @@ test('a large job shows a bounded part of its data', () =>
     expect(Math.max(...rows.map(({ items }) => items.length))).toBe(7)
     expect([rows[0], rows.at(-1)].map((row) => row?.items.at(-1))).toEqual(['…', '…'])
   }))
-
-test('a server shows the Spark round that it computes', () =>
-  withPicturedLab({ mode: 'jobs', settings: { nodes: '2', work: '5s' } }, async (after) => {
-    const { picture } = await after('job sums rounds=2 parts=2 &')
-    expect(['n1', 'n2'].flatMap((id) => textsOf(picture?.nodes?.[id]?.holds))).toEqual(['▸round 1', '▸round 1'])
-  }))

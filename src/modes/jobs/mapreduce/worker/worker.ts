@@ -88,6 +88,18 @@ export class MapReduceWorker {
     return { doing, holds: [...new Set(this.#completedMaps.values())].sort((a, b) => a - b), execution: this.#execution }
   }
 
+  get jobConfig(): JobConfig | null {
+    return this.#jobConfig
+  }
+
+  get runningTasks(): readonly { readonly order: TaskAssignment; readonly isFetching: boolean }[] {
+    return [...this.#running.values()].map(({ order, fetched }) => ({ order, isFetching: fetched < order.sources.length }))
+  }
+
+  get incarnation(): number {
+    return this.#incarnation
+  }
+
   get #execution(): string | null {
     return this.#jobConfig?.request ?? null
   }
