@@ -16,7 +16,7 @@ const SUBJECTS = [
   ['primary/back-in-time', 11, /monday\s+✓\s+✓\s+✓.*tuesday\s+✓\s+✓\s+–.*wednesday\s+✓\s+✓\s+–/s],
   ['primary/nap-longer-than-the-lease', 6, /n1: ran out\s*$/],
   ['clients/retries-once', 6, /(c1\s+#2\s+101.*){3}/s],
-  ['spark/lost-partition', 4, /input 1.*again.*(cached.*){3}/s],
+  ['spark/lost-partition', 3, /(input \d\s*cached at n\d.*){4}/s],
   ['sharded/table-who-is-asked', 3, /n1: not asked.*101.*104.*n2: asked.*102.*103/s],
 ] as const
 
