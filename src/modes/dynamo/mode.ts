@@ -5,7 +5,6 @@ import type { Message } from '../../protocol/machine.ts'
 import type { MachineMode } from '../../protocol/machine-mode.ts'
 import type { DataOptionSpec, Settings } from '../../protocol/mode.ts'
 import { MESSAGE_LABELS } from '../shared/message-labels.ts'
-import { panelSetting } from '../shared/panel-setting.ts'
 import { bugs } from './bugs.ts'
 import { dynamoChaos } from './chaos.ts'
 import { DynamoClient } from './client/client.ts'
@@ -66,7 +65,7 @@ const PROBE_KEYS = 256
 
 export const dynamo: MachineMode = {
   name: 'dynamo',
-  settings: [...settings, panelSetting('trees', 'maps', 'hints')],
+  settings,
   presets,
   bugs,
   situations: Object.values(situations),

@@ -3,6 +3,7 @@ import type { EndpointId } from '../../protocol/machine.ts'
 import type { SettingSpec, Settings } from '../../protocol/mode.ts'
 import { fixedRpcSetting } from '../../protocol/rpc-semantics.ts'
 import { parseDurationSetting } from '../../protocol/setting-parsers.ts'
+import { panelSetting } from '../shared/panel-setting.ts'
 import { settingsReader } from '../shared/settings-reader.ts'
 
 export const settings: readonly SettingSpec[] = [
@@ -216,6 +217,7 @@ export const settings: readonly SettingSpec[] = [
     'at-most-once',
     'retry an unanswered write with the same id, so that a server that already has it creates no second version',
   ),
+  panelSetting('trees', 'maps', 'hints'),
 ]
 
 export const presets: Readonly<Record<string, Readonly<Record<string, string>>>> = {
@@ -262,6 +264,8 @@ export interface DynamoOptions {
   readonly graceUs: number
   readonly admission: boolean
   readonly foregroundUs: number
+  /** A node's status has what this panel of the picture needs. */
+  readonly panel: string
 }
 
 export function parseDynamoOptions(given: Settings): DynamoOptions {
@@ -301,6 +305,7 @@ export function parseDynamoOptions(given: Settings): DynamoOptions {
     graceUs: duration('grace'),
     admission: onOff('admission'),
     foregroundUs: duration('foreground-target'),
+    panel: text('panel'),
   }
 }
 

@@ -148,6 +148,11 @@ export interface ReplicaStore {
 }
 
 /** Stores hints: the copies that this node holds for unavailable replicas, separately from the node's own copies. */
+export interface HintedKey {
+  readonly key: string
+  readonly replica: EndpointId
+}
+
 export interface HintStorage {
   /** Whether a new hint for this replica would be stored. A coordinator must check this before it creates a version. */
   accepts(replica: EndpointId): boolean
@@ -160,6 +165,8 @@ export interface HintStorage {
   mergedCopyOf(key: string): KeyCopy | null
   /** The copies that are held for this replica, by key. */
   copiesFor(replica: EndpointId): readonly (readonly [key: string, copy: KeyCopy])[]
+  /** Returns at most `max` hints, each as its key and the replica that it names. */
+  list(max: number): readonly HintedKey[]
   count(replica?: EndpointId): number
   readonly replicas: readonly EndpointId[]
   /** Deletes all hints, and returns the position in the hints' disk stream (`bulk`) at which the last deletion is recorded. */

@@ -5,7 +5,7 @@
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { reached } from '../../../protocol/situations.ts'
 import type { NodeComponent } from '../core/node-component.ts'
-import type { DynamoRecord, HintStorage, NodeContext } from '../core/node-context.ts'
+import type { DynamoRecord, HintedKey, HintStorage, NodeContext } from '../core/node-context.ts'
 import { situations } from '../situations.ts'
 import type { RecordSubject } from '../storage/records-to-keep.ts'
 import type { KeyCopy } from '../versions/version-types.ts'
@@ -109,6 +109,16 @@ export class HintStore implements HintStorage, NodeComponent {
 
   copiesFor(replica: EndpointId): readonly (readonly [string, KeyCopy])[] {
     return [...(this.#byReplica.get(replica)?.values() ?? [])].map(({ key, copy }) => [key, copy])
+  }
+
+  list(max: number): readonly HintedKey[] {
+    const found: HintedKey[] = []
+    for (const [replica, hints] of this.#byReplica)
+      for (const key of hints.keys()) {
+        if (found.length >= max) return found
+        found.push({ key, replica })
+      }
+    return found
   }
 
   count(replica?: EndpointId): number {

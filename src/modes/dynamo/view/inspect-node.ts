@@ -18,6 +18,8 @@ const MAX_REPLY_BYTES = 60_000
 const MAX_LINES = 200
 /** Number of partitions that each status report checks for a node listed twice among the replicas. */
 const MAX_CHECKED_PARTITIONS = 64
+/** So many keys of the greatest length still fit into a status. */
+const MAX_HINTED_KEYS = 32
 /** An inspection of one key (`peek`) lists at most this many versions, and only counts the rest. */
 const MAX_VERSIONS = 50
 
@@ -59,7 +61,7 @@ export function inspectNode(kernel: NodeKernel, copies: InMemoryReplicaStore, qu
 }
 
 function buildStatus(kernel: NodeKernel, copies: InMemoryReplicaStore): DynamoStatus {
-  const { membership, detector, transfers } = kernel
+  const { membership, detector, transfers, options } = kernel
   return {
     id: kernel.id,
     life: kernel.incarnation,
@@ -72,8 +74,9 @@ function buildStatus(kernel: NodeKernel, copies: InMemoryReplicaStore): DynamoSt
     keys: copies.size,
     partitions: copies.partitions().length,
     hints: hintCounts(kernel),
+    ...(options.panel === 'hints' && { hintedKeys: kernel.hints.list(MAX_HINTED_KEYS) }),
     down: detector.down,
-    ...(kernel.options.detector === 'swim' && { indirect: detector.indirect }),
+    ...(options.detector === 'swim' && { indirect: detector.indirect }),
     incoming: transfers.incoming,
     uncounted: transfers.uncounted,
     outgoing: transfers.outgoing,

@@ -3,7 +3,7 @@
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { LeaveProgress, Settings } from '../../../protocol/mode.ts'
 import type { MerkleDescent } from '../core/merkle-descent.ts'
-import type { UpdateCause } from '../core/node-context.ts'
+import type { HintedKey, UpdateCause } from '../core/node-context.ts'
 import { parseMembershipHistory } from '../ring/membership-history.ts'
 import type { RingChange } from '../ring/ring-types.ts'
 import { parseDynamoOptions } from '../settings.ts'
@@ -28,6 +28,8 @@ export interface DynamoStatus {
   readonly partitions: number
   /** Number of pending hints by intended replica. Replicas without hints are omitted. */
   readonly hints: Readonly<Record<EndpointId, number>>
+  /** The first few of those hints. Present with `panel=hints`. */
+  readonly hintedKeys?: readonly HintedKey[]
   readonly down: readonly EndpointId[]
   /** The peers that only other nodes reach. Present with `detector=swim`. */
   readonly indirect?: readonly EndpointId[]

@@ -6,6 +6,7 @@ import { plural } from '../../../util/plural.ts'
 import { chosenPanels } from '../../shared/panel-setting.ts'
 import { picturedViews } from '../../shared/pictured-views.ts'
 import type { DescentStep } from '../core/merkle-descent.ts'
+import { totalHintsOf } from './cluster-summary.ts'
 import { asDynamoStatus, type DynamoStatus, mergedHistoryOf } from './inspect-reply-types.ts'
 import { mergedRingOf } from './ring-from-statuses.ts'
 import { sanitizeForDisplay } from './text-format.ts'
@@ -82,13 +83,17 @@ function hintPanels(source: PictureSource): PicturePanel[] {
   const partition = ring.partitionOf(request.key)
   const replicas = ring.replicasOf(partition)
   const rows = ring.preferenceListOf(partition).map((id, at): PictureRow => {
-    const hints = Object.entries(statusesOf(source).find((status) => status.id === id)?.hints ?? {})
+    const status = statusesOf(source).find((each) => each.id === id)
+    const listed = status?.hintedKeys ?? []
+    const hints = listed.filter(({ key }) => key === request.key)
+    const unlisted = status === undefined ? 0 : totalHintsOf(status) - listed.length
     const place: PictureItem = replicas.includes(id)
       ? { text: `${at + 1}. replica`, style: 'strong' }
       : { text: `${at + 1}. fallback`, tentative: true }
     return {
       label: id,
-      items: [place, ...hints.map(([owner, count]): PictureItem => ({ text: `${plural(count, 'hint')} for ${owner}`, style: 'warn' }))],
+      items: [place, ...hints.map(({ replica }): PictureItem => ({ text: `hint for ${replica}`, style: 'warn' }))],
+      ...(unlisted > 0 && { note: `${plural(unlisted, 'hint')} not searched` }),
     }
   })
   return [{ title: `Preference list of ${sanitizeForDisplay(request.key, MAX_KEY_LENGTH)}`, rows }]
