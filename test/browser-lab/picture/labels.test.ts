@@ -74,10 +74,12 @@ it('keeps rows of items within their width, and counts the rest', () => {
   fc.assert(property)
 })
 
-it('names sides by their place only if they are pulled apart', () => {
+it('names sides by letters, which the nodes carry unless the layout alone tells the sides', () => {
   const split = scene({ impairedLinks: cutBetween(['n1', 'n2'], ['n3', 'n4', 'n5']) })
   const seating = seatingOf(split, [], STAGE, 17)
-  expect([sideName(split, seating, 'n3'), letteredSides(split, seating).length]).toEqual(['right', 0])
+  expect([sideName(split, seating, 'n3'), letteredSides(split, seating).length]).toEqual(['side B', 0])
+  const withRows = { ...split, picture: { panels: [{ title: 'Maps', rows: [{ label: 'n3', items: [] }] }] } }
+  expect([sideName(withRows, seating, 'n3'), letteredSides(withRows, seating).length]).toEqual(['side B', 2])
   expect([sideName(split, {}, 'n3'), letteredSides(split, {}).length]).toEqual(['side B', 2])
 })
 

@@ -9,8 +9,6 @@ import type { Seating } from './layout/seats.ts'
 import type { Sides } from './layout/split-columns.ts'
 
 const MAX_SEPARATED_SIDES = 5
-/** The names of the sides, by their number. */
-const PLACES: Readonly<Record<number, readonly string[]>> = { 2: ['left', 'right'], 3: ['left', 'middle', 'right'] }
 
 export type Network = Pick<PictureScene, 'impairedLinks'> & { readonly nodes: readonly { readonly id: EndpointId }[] }
 
@@ -62,18 +60,20 @@ export function separatedSides(scene: Network & Pick<PictureScene, 'picture'>, c
   return sides.map((side) => [...side, ...clients.filter((id) => reaches(id, side) && reachesOnly(id, side))])
 }
 
-/** Returns the sides that need a letter: those on a ring, and those that are separated but not shown as left, middle and right. */
-export function letteredSides(scene: PictureScene, { split, ring }: Pick<Seating, 'split' | 'ring'>): Sides {
-  if (ring !== undefined) return sidesOf(scene)
-  return PLACES[split?.sides.length ?? 0] === undefined ? separatedSides(scene) : []
+/** Returns the sides whose members carry a letter. Sides that are pulled apart need one only if a panel's rows may refer to them. */
+export function letteredSides(scene: PictureScene, seating: Pick<Seating, 'split' | 'ring'>): Sides {
+  const hasRows = scene.picture?.panels?.some(({ rows = [] }) => rows.some(({ label }) => scene.nodes.some(({ id }) => id === label)))
+  return seating.split === undefined || hasRows ? shownSides(scene, seating) : []
 }
 
-/** Names the side of a process by its place in the picture, or else by a letter. Null if the picture shows none. */
-export function sideName(scene: PictureScene, seating: Pick<Seating, 'split' | 'ring'>, id: EndpointId): string | null {
-  const indexIn = (sides: Sides): number => sides.findIndex((members) => members.includes(id))
-  const lettered = indexIn(letteredSides(scene, seating))
-  if (lettered >= 0) return `side ${sideLetter(lettered)}`
-  return PLACES[seating.split?.sides.length ?? 0]?.[indexIn(sidesOf(scene))] ?? null
+/** Names the side of a process by a letter, since "left" would read as "has left". Null if the picture shows no sides. */
+export function sideName(scene: PictureScene, seating: Pick<Seating, 'ring'>, id: EndpointId): string | null {
+  const side = shownSides(scene, seating).findIndex((members) => members.includes(id))
+  return side < 0 ? null : `side ${sideLetter(side)}`
+}
+
+function shownSides(scene: PictureScene, { ring }: Pick<Seating, 'ring'>): Sides {
+  return ring === undefined ? separatedSides(scene) : sidesOf(scene)
 }
 
 export function sideLetter(side: number): string {

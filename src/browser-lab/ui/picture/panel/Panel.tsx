@@ -19,7 +19,7 @@ export function Panel({ panel, scene, seating }: PanelProps): JSX.Element {
   const { title, columns, rows = [], tree } = panel
   const conditionOf = (label: string): string => {
     const state = scene.nodes.find(({ id }) => id === label)?.state ?? 'live'
-    return state === 'live' ? sideNote(sideName(scene, seating, label)) : STATE_WORDS[state]
+    return state === 'live' ? (sideName(scene, seating, label) ?? '') : STATE_WORDS[state]
   }
   return (
     <div class="panel" data-title={title}>
@@ -97,9 +97,4 @@ function Tree({ tree }: { readonly tree: readonly PictureVertex[] }): JSX.Elemen
       </div>
     </div>
   )
-}
-
-/** Without the brackets, "n1 left" would read as a sentence. */
-function sideNote(side: string | null): string {
-  return side === null ? '' : `(${side})`
 }
