@@ -63,7 +63,7 @@ export interface PicturePanel {
   /** With these headings, the rows' items line up as a table. Without them, a long row wraps. */
   readonly columns?: readonly string[] | undefined
   readonly rows?: readonly PictureRow[] | undefined
-  /** A tree that grows from left to right. */
+  /** A tree that grows from left to right. If a vertex has over eight children, and all are one line without a note, it grows downwards. */
   readonly tree?: readonly PictureVertex[] | undefined
 }
 

@@ -5,6 +5,7 @@ import { hasMainContent } from '../../../src/browser-lab/ui/picture/layout/frame
 import { seatingOf } from '../../../src/browser-lab/ui/picture/layout/seating.ts'
 import { menuOf } from '../../../src/browser-lab/ui/picture/menus/menus.ts'
 import { treeCells } from '../../../src/browser-lab/ui/picture/panel/tree-cells.ts'
+import { isBroad, treeLevels } from '../../../src/browser-lab/ui/picture/panel/tree-levels.ts'
 import { scene } from './scenes.ts'
 
 const PHONE = { width: 376, height: 210 }
@@ -41,6 +42,14 @@ it('gives each branch of a tree its own row, and survives a cycle', () => {
   const parents = { a: 'c', b: 'a', x: 'a', c: 'b', y: 'b' }
   const cells = treeCells(Object.entries(parents).map(([id, parent]) => ({ id, parent, item: id })))
   expect(cells.map(({ vertex, column, row }) => `${vertex.id}${column}${row}`)).toEqual(['a00', 'b10', 'c20', 'y21', 'x12'])
+})
+
+it('puts the root of a broad tree at the top, and each row as nearly below its parents as the widest row allows', () => {
+  const fan = (parent, count) => Array.from({ length: count }, (_, at) => ({ id: `${parent}${at}`, parent, item: '' }))
+  const cellsOf = (count) => treeCells([{ id: 'r', item: '' }, ...fan('r', count), ...fan('r0', 3), ...fan('r02', 1)])
+  expect([isBroad(cellsOf(8)), isBroad(cellsOf(9))]).toEqual([false, true])
+  const [root, , third, fourth] = treeLevels(cellsOf(9), () => 2).map((level) => level.map(({ x, parentX }) => `${parentX}>${x}`))
+  expect([root, third, fourth]).toEqual([['9>9'], ['1>1', '1>3', '1>5'], ['5>5']])
 })
 
 it("offers the mode's commands, and the cut of a link that is not drawn", () => {
