@@ -10,8 +10,9 @@ import { button, CALM, POLL, shows, TEST_MS } from './page-actions.ts'
 
 /** The lesson, the card, and what its panels must show. */
 const SUBJECTS = [
-  ['dynamo/merkle-trees', 6, /root (\w{4}).*leaf.*city.*15 equal.*root (?!\1)/s],
-  ['dynamo/map-on-every-node', 2, /v6.*v6.*v6.*v5.*v5.*v6/s],
+  ['dynamo/merkle-trees', 6, /root (\w{4}) ≠ (?!\1)([^=]*=){30}.*leaf.*city.*n1/s],
+  ['dynamo/merkle-trees', 8, /n1\s+((?:✓\s\w{4}\s+){4})n2\s+\1n3/],
+  ['dynamo/map-on-every-node', 7, /(n1\s*n2\s*n3\s*n4\s*n5\s*n6.*){6}/s],
   ['dynamo/sloppy-and-hints', 2, /(n\d)\s*dead\s*1\. replica.*4\. fallback.*hint for \1/s],
   ['primary/back-in-time', 11, /monday\s+✓\s+✓\s+✓.*tuesday\s+✓\s+✓\s+–.*wednesday\s+✓\s+✓\s+–/s],
   ['primary/nap-longer-than-the-lease', 6, /n1: ran out\s*$/],

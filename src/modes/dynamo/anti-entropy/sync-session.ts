@@ -10,13 +10,13 @@ import { reached } from '../../../protocol/situations.ts'
 import { readCount, readList, readPair, readText } from '../../../util/schema.ts'
 import { withFields } from '../../../util/with-fields.ts'
 import { readEndpoint } from '../../shared/message-field-schemas.ts'
-import { type DescentStep, descentStep, type HashPair } from '../core/merkle-descent.ts'
 import type { MessageBody, NodeContext } from '../core/node-context.ts'
 import type { PartitionNames } from '../ring/partition-name-lookup.ts'
 import { type CopyItem, MAX_BATCH_ITEMS, parseCopyItems, parseRefusedIndexes, takeBatch } from '../rpc/key-value-batches.ts'
 import { situations } from '../situations.ts'
 import { isPurgeable } from '../versions/tombstones.ts'
 import type { KeyCopy } from '../versions/version-types.ts'
+import { DescentRecorder } from './descent-recorder.ts'
 import { type ChildHashes, MerkleComparison } from './merkle-comparison.ts'
 import { MAX_PATHS_PER_REQUEST } from './sync-server.ts'
 
@@ -51,9 +51,10 @@ interface SyncSuccess {
   readonly peerUnmerged: readonly EndpointId[]
 }
 
-/** A key whose digests differ. `theirs` is null if the peer lacks the key. */
+/** A key whose digests differ. A digest is null if that node lacks the key. */
 interface Difference {
   readonly key: string
+  readonly mine: string | null
   readonly theirs: string | null
 }
 
@@ -81,15 +82,13 @@ class SyncSession {
   readonly #goal: SyncGoal
   readonly #done: (outcome: SyncOutcome) => void
   readonly #mapDigest: string
+  readonly #descent: DescentRecorder
   #root = ''
   /** The peer's incarnation (start count) in its first reply, kept to detect a restart during the session. */
   #peerIncarnation: unknown = null
   #peerMaxR = 0
   #peerUnmerged: readonly EndpointId[] = []
   #moved = 0
-  /** The steps towards the first leaf that differs, by the path of their parent. */
-  readonly #descent = new Map<string, DescentStep | null>()
-  #rootStep: DescentStep | null = null
   #skipped = 0
   #ended = false
 
@@ -100,6 +99,7 @@ class SyncSession {
     this.#goal = goal
     this.#done = done
     this.#mapDigest = ctx.membership.ring.digest
+    this.#descent = new DescentRecorder(ctx, goal.peer)
   }
 
   start(): void {
@@ -117,7 +117,7 @@ class SyncSession {
       this.#root = this.#ctx.copies.tree(partition).root
       this.#peerMaxR = counts
       this.#peerUnmerged = misses
-      this.#rootStep = descentStep([[this.#root, root]])
+      this.#descent.addRoots([this.#root, root])
       this.#descend(new MerkleComparison(this.#root, root))
     }
     this.#call('sync-open', { push: this.#goal.push }, opened, tries)
@@ -135,7 +135,7 @@ class SyncSession {
       const tree = this.#ctx.copies.tree(partition)
       const mine: readonly ChildHashes[] = next.ask.map((path) => tree.children(path))
       if (theirs === undefined || !comparison.addAnswers(mine, theirs)) return this.#fail('malformed')
-      this.#descent.set(next.ask[0] ?? '', descentStep((mine[0] ?? []).map((hash, at) => [hash, theirs[0]?.[at] ?? null])))
+      this.#descent.addChildren(next.ask[0] ?? '', mine[0] ?? [], theirs[0] ?? [])
       this.#descend(comparison)
     })
   }
@@ -151,24 +151,15 @@ class SyncSession {
       const theirs = readList(reply.leaves, parseDigests, asked.length)
       if (theirs === undefined || theirs.length === 0) return this.#fail('malformed')
       const tree = this.#ctx.copies.tree(partition)
-      const differ = theirs.flatMap((digests, i) => diffDigests(new Map(tree.keys(asked[i] ?? '')), new Map(digests)))
-      if (found.length === 0) this.#keepDescent(asked[0] ?? '', new Map(tree.keys(asked[0] ?? '')), new Map(theirs[0]))
+      const differ = theirs.map((digests, i) => diffDigests(new Map(tree.keys(asked[i] ?? '')), new Map(digests)))
+      const first = differ[0]?.[0]
+      if (first !== undefined) this.#descent.addKey(asked[0] ?? '', first.key, [first.mine, first.theirs])
       this.#ctx.count(
         'merkle-keys',
         theirs.reduce((sum, digests) => sum + digests.length, 0),
       )
-      this.#diffLeaves(leaves.slice(theirs.length), [...found, ...differ])
+      this.#diffLeaves(leaves.slice(theirs.length), [...found, ...differ.flat()])
     })
-  }
-
-  #keepDescent(leaf: string, mine: ReadonlyMap<string, string>, theirs: ReadonlyMap<string, string>): void {
-    const keys = [...new Set([...mine.keys(), ...theirs.keys()])]
-    const ofKeys = descentStep(
-      keys.map((key): HashPair => [mine.get(key) ?? null, theirs.get(key) ?? null]),
-      keys,
-    )
-    const steps = [this.#rootStep, ...[...this.#descent].flatMap(([path, step]) => (leaf.startsWith(path) ? [step] : [])), ofKeys]
-    if (steps.every((step) => step !== null)) this.#ctx.lastDescent = { peer: this.#goal.peer, atMs: this.#ctx.wallMs, steps }
   }
 
   #exchange(differ: readonly Difference[]): void {
@@ -298,8 +289,8 @@ class SyncSession {
 
 function diffDigests(mine: ReadonlyMap<string, string>, theirs: ReadonlyMap<string, string>): readonly Difference[] {
   const found: Difference[] = []
-  for (const [key, digest] of theirs) if (mine.get(key) !== digest) found.push({ key, theirs: digest })
-  for (const key of mine.keys()) if (!theirs.has(key)) found.push({ key, theirs: null })
+  for (const [key, digest] of theirs) if (mine.get(key) !== digest) found.push({ key, mine: mine.get(key) ?? null, theirs: digest })
+  for (const [key, digest] of mine) if (!theirs.has(key)) found.push({ key, mine: digest, theirs: null })
   return found
 }
 

@@ -9,10 +9,10 @@ const LEAVES = 1_024
 /** The offset of each level in the flat array of tree nodes, from the root to the leaves. */
 const LEVEL_START: readonly number[] = [0, 1, 17, 273]
 const NODES = 273 + LEAVES
-const DEPTH = FAN_OUT.length
+export const TREE_DEPTH = FAN_OUT.length
 const DIGITS = '0123456789abcdef'
 
-const EMPTY_HASH = '0000000000000000'
+export const EMPTY_HASH = '0000000000000000'
 const NO_CHILDREN: readonly string[] = []
 
 interface Hashes {
@@ -43,13 +43,13 @@ export class XorMerkleTree implements MerkleTree {
   children(path: string): readonly string[] {
     const index = indexOf(path)
     const level = path.length
-    if (index === null || level === DEPTH) return NO_CHILDREN
+    if (index === null || level === TREE_DEPTH) return NO_CHILDREN
     const count = FAN_OUT[level] ?? 0
     return Array.from({ length: count }, (_, i) => this.#hashAt(level + 1, index * count + i))
   }
 
   keys(path: string): readonly (readonly [key: string, digest: string])[] {
-    const index = path.length === DEPTH ? indexOf(path) : null
+    const index = path.length === TREE_DEPTH ? indexOf(path) : null
     return index === null ? [] : [...(this.#leaves[index] ?? [])].sort(([a], [b]) => (a < b ? -1 : 1))
   }
 
@@ -71,11 +71,11 @@ export class XorMerkleTree implements MerkleTree {
     this.#hashes ??= { high: new Uint32Array(NODES), low: new Uint32Array(NODES), stale: new Uint8Array(NODES - LEAVES) }
     const { high, low, stale } = this.#hashes
     hashText(key, digest)
-    const at = (LEVEL_START[DEPTH] ?? 0) + leaf
+    const at = (LEVEL_START[TREE_DEPTH] ?? 0) + leaf
     high[at] = (high[at] ?? 0) ^ hashResult.high
     low[at] = (low[at] ?? 0) ^ hashResult.low
     let index = leaf
-    for (let level = DEPTH - 1; level >= 0; level--) {
+    for (let level = TREE_DEPTH - 1; level >= 0; level--) {
       index = Math.floor(index / (FAN_OUT[level] ?? 1))
       stale[(LEVEL_START[level] ?? 0) + index] = 1
     }
@@ -90,7 +90,7 @@ export class XorMerkleTree implements MerkleTree {
 
   #refresh(hashes: Hashes, level: number, index: number): void {
     const at = (LEVEL_START[level] ?? 0) + index
-    if (level === DEPTH || hashes.stale[at] !== 1) return
+    if (level === TREE_DEPTH || hashes.stale[at] !== 1) return
     const count = FAN_OUT[level] ?? 0
     const first = (LEVEL_START[level + 1] ?? 0) + index * count
     let high = 0
@@ -112,7 +112,7 @@ export class XorMerkleTree implements MerkleTree {
 }
 
 function indexOf(path: string): number | null {
-  if (path.length > DEPTH) return null
+  if (path.length > TREE_DEPTH) return null
   let index = 0
   for (let level = 0; level < path.length; level++) {
     const child = DIGITS.indexOf(path.charAt(level))
@@ -124,7 +124,7 @@ function indexOf(path: string): number | null {
 }
 
 export function isLeafPath(path: string): boolean {
-  return path.length === DEPTH && indexOf(path) !== null
+  return path.length === TREE_DEPTH && indexOf(path) !== null
 }
 
 export function childPath(path: string, i: number): string {

@@ -1,17 +1,14 @@
-/** One path down two replicas' Merkle trees, as a comparison has walked it. It is kept only for the picture. */
+/** One path down two replicas' Merkle trees, as far as a comparison has walked it. It is kept only for the picture. */
 import type { EndpointId } from '../../../protocol/machine.ts'
 
 /** The hash at the comparing node, and that at its peer. Null for a key that one of them lacks. */
 export type HashPair = readonly [mine: string | null, theirs: string | null]
 
 export interface DescentStep {
-  /** The first child that differs. */
+  /** For each child, whether its hashes differ. */
+  readonly differs: readonly boolean[]
+  /** The hashes of the first child that differs, at which the path continues. */
   readonly hashes: HashPair
-  /** How many of its siblings are equal, and how many differ too. */
-  readonly equal: number
-  readonly differing: number
-  /** Set for a key of a leaf. */
-  readonly key?: string
 }
 
 export interface MerkleDescent {
@@ -19,12 +16,13 @@ export interface MerkleDescent {
   readonly atMs: number
   /** From the root down. */
   readonly steps: readonly DescentStep[]
+  /** The first key of the leaf that differs. Absent until the leaf's keys are compared. */
+  readonly key?: { readonly name: string; readonly hashes: HashPair }
 }
 
 /** Returns null if no child differs, as after a repair by another session. */
-export function descentStep(children: readonly HashPair[], keys?: readonly string[]): DescentStep | null {
-  const [hashes, ...others] = children.filter(([mine, theirs]) => mine !== theirs)
-  if (hashes === undefined) return null
-  const key = keys?.[children.indexOf(hashes)]
-  return { hashes, equal: children.length - others.length - 1, differing: others.length, ...(key !== undefined && { key }) }
+export function descentStep(children: readonly HashPair[]): DescentStep | null {
+  const differs = children.map(([mine, theirs]) => mine !== theirs)
+  const hashes = children[differs.indexOf(true)]
+  return hashes === undefined ? null : { differs, hashes }
 }

@@ -90,6 +90,8 @@ export interface RingMembership {
   /** The progress of this node's leave, or null if it is a member or never was one. */
   readonly departure: LeaveProgress | null
   readonly history: readonly RingChange[]
+  /** The peer whose gossip brought the latest change, or null if the node learnt of it in another way. It is kept for the picture. */
+  readonly toldBy: EndpointId | null
   /** Registers a listener that runs after each membership change, before the change is persisted. */
   onChange(run: RingChangeListener): void
   /** Whether this node replicated the key under one of the recent rings that it remembers. */

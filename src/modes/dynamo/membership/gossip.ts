@@ -28,8 +28,8 @@ export class Gossip {
     servePeers(ctx, 'gossip', (_from, body, reply) => {
       reply({ type: 'gossip', history: body.digest === map.digest ? null : map.history }, map.position)
     })
-    servePeers(ctx, 'gossip-take', (_from, body, reply) => {
-      if (this.#mergeHistory(body.history)) reply({ type: 'gossip-taken', digest: map.digest }, map.position)
+    servePeers(ctx, 'gossip-take', (from, body, reply) => {
+      if (this.#mergeHistory(from, body.history)) reply({ type: 'gossip-taken', digest: map.digest }, map.position)
       else reply({ type: 'gossip-taken', digest: null })
     })
   }
@@ -52,7 +52,7 @@ export class Gossip {
           map.isShared = true
           return done(true)
         }
-        if (!this.#mergeHistory(reply.history)) return done(false)
+        if (!this.#mergeHistory(peer, reply.history)) return done(false)
         this.#push(peer, done)
       })
     })
@@ -70,13 +70,16 @@ export class Gossip {
     })
   }
 
-  #mergeHistory(raw: unknown): boolean {
+  #mergeHistory(peer: EndpointId, raw: unknown): boolean {
     const history = parseMembershipChanges(raw)
     if (history === null) {
       this.#ctx.drop('bad-history')
       return false
     }
-    return this.#map.merge(history)
+    const before = this.#map.history
+    const isMerged = this.#map.merge(history)
+    if (this.#map.history !== before) this.#map.toldBy = peer
+    return isMerged
   }
 
   #scheduleRound(intervalFraction: number): void {

@@ -40,6 +40,7 @@ export class MembershipMap implements RingMembership, NodeComponent {
   /** Whether this node has recorded its join, but no member has acknowledged it yet. */
   isJoining = false
   isShared = false
+  toldBy: EndpointId | null = null
   compareWith: (peer: EndpointId) => void = () => {}
   departureOf: () => LeaveProgress | null = () => null
 
@@ -206,6 +207,7 @@ export class MembershipMap implements RingMembership, NodeComponent {
     this.#digest = null
     this.#peers = null
     this.#removed = null
+    this.toldBy = null
   }
 
   #ringOf(history: readonly RingChange[]): PartitionedRing {

@@ -11,7 +11,7 @@ import type { InMemoryReplicaStore } from '../storage/replica-store.ts'
 import { countSiblings, distinctWrites } from '../versions/siblings.ts'
 import type { KeyCopy } from '../versions/version-types.ts'
 import { formatClock, formatDot } from './clock-format.ts'
-import { inspectPartitions } from './inspect-partitions.ts'
+import { inspectPartitions, rootsPage } from './inspect-partitions.ts'
 import type { DynamoStatus, KeyPeekSummary, RepairsPage } from './inspect-reply-types.ts'
 
 const MAX_REPLY_BYTES = 60_000
@@ -20,6 +20,7 @@ const MAX_LINES = 200
 const MAX_CHECKED_PARTITIONS = 64
 /** So many keys of the greatest length still fit into a status. */
 const MAX_HINTED_KEYS = 32
+const MAX_ROOTS = 256
 /** An inspection of one key (`peek`) lists at most this many versions, and only counts the rest. */
 const MAX_VERSIONS = 50
 
@@ -82,7 +83,9 @@ function buildStatus(kernel: NodeKernel, copies: InMemoryReplicaStore): DynamoSt
     outgoing: transfers.outgoing,
     repairs: Object.fromEntries(copies.repairLog.countsByCause),
     unsynced: copies.bufferedCount,
-    ...(kernel.lastDescent && { descent: kernel.lastDescent }),
+    ...(options.panel === 'trees' && { roots: rootsPage(kernel, 0).roots.slice(0, MAX_ROOTS) }),
+    ...(options.panel === 'trees' && kernel.lastDescent && { descent: kernel.lastDescent }),
+    ...(options.panel === 'maps' && membership.toldBy !== null && { toldBy: membership.toldBy }),
     siblings: copies.maxSiblings,
     dropped: Object.fromEntries(kernel.dropped),
     counters: Object.fromEntries(kernel.counters),

@@ -54,7 +54,7 @@ function maxJsonBytes(text: string): number {
   return 6 * text.length
 }
 
-function rootsPage({ id, membership, copies, transfers }: InspectedNode, from: number): MerkleRootsPage {
+export function rootsPage({ id, membership, copies, transfers }: InspectedNode, from: number): MerkleRootsPage {
   const { ring } = membership
   const stored = new Set(copies.partitions())
   const found: { partition: number; root: string; keys: number; arriving: boolean }[] = []

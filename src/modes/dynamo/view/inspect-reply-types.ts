@@ -43,7 +43,11 @@ export interface DynamoStatus {
   readonly repairs: Readonly<Partial<Record<UpdateCause, number>>>
   /** Number of writes in the write buffer that are not on the disk yet. */
   readonly unsynced: number
+  /** The roots of the node's first 256 Merkle trees, and its latest walk down a tree. Present with `panel=trees`. */
+  readonly roots?: MerkleRootsPage['roots']
   readonly descent?: MerkleDescent
+  /** The peer whose gossip brought the node's map. Present with `panel=maps`. */
+  readonly toldBy?: EndpointId
   /** The largest sibling count of any key on the node. */
   readonly siblings: number
   readonly dropped: Readonly<Record<string, number>>
