@@ -15,7 +15,7 @@ export function mapPicture(statuses: readonly DynamoStatus[]): Picture {
     toldBy === undefined ? [] : [{ from: toldBy, to: id, style: 'strong' }],
   )
   return {
-    caption: "Each node's map. An arrow shows who told it of the latest change.",
+    caption: arrows.length === 0 ? "The size of each node's map" : "The size of each node's map, and who told it of the latest change",
     nodes: Object.fromEntries(nodes),
     links: [],
     arrows,
