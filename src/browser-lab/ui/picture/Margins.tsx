@@ -10,7 +10,7 @@ import type { PanelKind } from './layout/frame.ts'
 import type { Seating } from './layout/seats.ts'
 import { canPartition, isAllowed, type Menu, partitionCommand } from './menus/menus.ts'
 import { MessageShape } from './motion/Motion.tsx'
-import { letteredSides } from './network.ts'
+import { letteredSides, sideLetter } from './network.ts'
 
 const SHORT_ANSWER = 44
 
@@ -126,6 +126,7 @@ export function Facts({ title, note, body }: Omit<Menu, 'items'>): JSX.Element {
 }
 
 export function Legend({ scene, seating }: { readonly scene: PictureScene; readonly seating: Seating }): JSX.Element {
+  const letters = letteredSides(scene, seating).map((_, side) => sideLetter(side))
   const kinds = [
     ['request', 'notable request'],
     ['reply', 'notable reply'],
@@ -142,7 +143,7 @@ export function Legend({ scene, seating }: { readonly scene: PictureScene; reado
           {name}
         </span>
       ))}
-      {letteredSides(scene, seating).length > 0 && <span>A, B: sides of the partition</span>}
+      {letters.length > 0 && <span>{`${letters.join(', ')}: sides of the partition`}</span>}
       {scene.slowMotion === undefined && <span class="note">messages are a sample</span>}
       {scene.slowMotion !== undefined && scene.nodes.some(({ electionTimer }) => electionTimer !== undefined) && (
         <span class="of-timers">

@@ -89,7 +89,7 @@ function SizedPicture({
   else animation.show(scene, moment)
 
   const [prefersData, setPrefersData] = useState(false)
-  const lacksNamedPanel = direction !== undefined && direction.panels.length > 0 && scene.picture?.panels?.length === 0
+  const lacksNamedPanel = direction !== undefined && direction.panels.length > 0 && !scene.picture?.panels?.length
   const kind = direction?.hidden.includes('data') || lacksNamedPanel ? 'none' : panelKindOf(scene, direction?.wantsModeView)
   const namesData = direction?.namesData === true
   const showsQuorums = direction?.views.includes('quorums') === true

@@ -149,12 +149,12 @@ export interface ReplicaStore {
   readonly size: number
 }
 
-/** Stores hints: the copies that this node holds for unavailable replicas, separately from the node's own copies. */
 export interface HintedKey {
   readonly key: string
   readonly replica: EndpointId
 }
 
+/** Stores hints: the copies that this node holds for unavailable replicas, separately from the node's own copies. */
 export interface HintStorage {
   /** Whether a new hint for this replica would be stored. A coordinator must check this before it creates a version. */
   accepts(replica: EndpointId): boolean
