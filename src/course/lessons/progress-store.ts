@@ -67,12 +67,20 @@ export function saveProgress(folder: string, name: string, progress: LessonProgr
 
 function mergeProgress(before: LessonProgress, now: LessonProgress): LessonProgress {
   const sameQuestions = before.asked === now.asked
+  // The counts of two versions of a lesson cannot be merged, so those of a finished one stay until the student does as well again.
+  if ((!sameQuestions || before.of !== now.of) && rankOf(before) > rankOf(now))
+    return { ...before, ...mergeScores(before, now), at: now.at }
   const best = sameQuestions ? Math.max(before.right, now.right) : now.right
   const learnt = sameQuestions ? Math.max(learntOf(before), learntOf(now)) : learntOf(now)
   const steps = before.of === now.of ? Math.max(before.steps, now.steps) : now.steps
   const { moves: _, ...latest } = now
   const progress = { ...latest, ...mergeScores(before, now), steps, right: best, finishedAt: before.finishedAt ?? now.finishedAt }
   return before.learnt === undefined && now.learnt === undefined ? progress : { ...progress, learnt }
+}
+
+function rankOf(progress: LessonProgress): number {
+  if (progress.finishedAt === null || progress.steps < progress.of) return 0
+  return learntOf(progress) < progress.asked ? 1 : 2
 }
 
 /** A student remembers the solution in later sessions, so no win after it is a score. */

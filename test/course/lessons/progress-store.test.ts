@@ -26,9 +26,26 @@ test('saved progress never regresses', () => {
   saveProgress(folder, 'smoke', whole)
   saveProgress(folder, 'smoke', { ...half, steps: 1, right: 0, at: '2026-11-21T10:00:00.000Z' })
   expect(readProgress(folder).get('smoke')).toEqual({ ...whole, at: '2026-11-21T10:00:00.000Z' })
-  // A rewritten lesson has different steps and questions, so the old counts no longer apply.
-  saveProgress(folder, 'smoke', { ...half, of: 9, asked: 5 })
-  expect(readProgress(folder).get('smoke')).toMatchObject({ steps: 2, of: 9, right: 1, asked: 5, finishedAt: whole.finishedAt })
+})
+
+test('a finished lesson stays finished and learnt while its rewritten version is played', () => {
+  const folder = freshFolder()
+  const rewritten = { ...half, of: 9, asked: 5, at: '2026-11-21T10:00:00.000Z' }
+  const finished = { ...rewritten, steps: 9, finishedAt: rewritten.at }
+  saveProgress(folder, 'smoke', whole)
+  for (const progress of [rewritten, finished]) {
+    saveProgress(folder, 'smoke', progress)
+    expect(readProgress(folder).get('smoke')).toEqual({ ...whole, at: rewritten.at })
+  }
+  saveProgress(folder, 'smoke', { ...finished, learnt: 5 })
+  expect(readProgress(folder).get('smoke')).toEqual({ ...finished, learnt: 5, finishedAt: whole.finishedAt })
+})
+
+test('an unfinished lesson takes the counts of its rewritten version', () => {
+  const folder = freshFolder()
+  saveProgress(folder, 'smoke', half)
+  saveProgress(folder, 'smoke', { ...half, steps: 1, of: 9, right: 0, asked: 5 })
+  expect(readProgress(folder).get('smoke')).toEqual({ ...half, steps: 1, of: 9, right: 0, asked: 5 })
 })
 
 test('no win after the solution is a score, also in a later session', () => {
