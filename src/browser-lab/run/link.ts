@@ -1,8 +1,10 @@
 /**
  * A recording as the fragment of a URL: `mode=raft&do=1200:kill+n1&until=5000&build=…&hash=…`. A browser never sends a fragment to the
  * server. The settings follow `until`, and the hash comes last, so a link that was cut short is recognised.
+ * The run of a lesson also has notes before `until`: `outline`, `word` and `finished`. They are no inputs, and do not change the run.
  * A handwritten link has no run, and its fields may have any order: `mode=dynamo&nodes=3&view=picture`, or `lesson=dynamo/cap&mode=dynamo&card=5`.
  */
+import { formatOutline, parseOutline } from '../../course/lessons/places/outline.ts'
 import {
   LIMITS,
   LINE_INPUTS,
@@ -28,13 +30,14 @@ const PICTURE_ALONE = 'view=picture'
 const EARLIER_BUILD = /^0\.[0-7]\./
 const EARLIER_DEFAULTS = { defaults: '0.7' } as const
 const LAB_FIELDS: readonly string[] = ['mode', 'lesson']
+const LESSON_NOTES: readonly string[] = ['card', 'finished', 'outline', 'word']
 /** The fields that only a recorded run has. A free lab has no lesson keys, so `retry` can be a mode's setting, as it is in gfs mode. */
 const RUN_FIELDS: readonly string[] = ['do', 'cancel', 'until', 'build', 'hash']
 const LESSON_RUN_FIELDS: readonly string[] = [...RUN_FIELDS, ...LINE_INPUTS, ...NUMBER_INPUTS, ...PLAIN_INPUTS]
 
 type Field = readonly [name: string, value: string]
 
-export function linkOf({ setup, inputs, untilMs, origin }: Recording): string {
+export function linkOf({ setup, inputs, untilMs, origin, outline }: Recording): string {
   const fields = new URLSearchParams(
     'mode' in setup ? { mode: setup.mode } : { lesson: setup.lesson, ...(setup.inMode && { mode: setup.inMode }) },
   )
@@ -42,6 +45,7 @@ export function linkOf({ setup, inputs, untilMs, origin }: Recording): string {
     const argument = 'line' in input ? `:${input.line}` : 'index' in input ? `:${input.index}` : ''
     fields.append(input.type, `${input.atMs}${argument}`)
   }
+  if (outline !== undefined) fields.append('outline', formatOutline(outline))
   const settings = 'mode' in setup ? setup.settings : undefined
   const defaults = setup.hasEarlierDefaults && !EARLIER_BUILD.test(origin?.build ?? '') && EARLIER_DEFAULTS
   const rest =
@@ -75,7 +79,7 @@ export function parseLink(fragment: string): Recording {
   const all = [...new URLSearchParams(withView(fragment, false))]
   if (all.some(([name]) => name === 'view')) throw new Refused(`The link names an unknown view. Write ${PICTURE_ALONE}, or leave it out`)
   const lab = labOf(all.filter(([name]) => LAB_FIELDS.includes(name)))
-  const fields = all.filter(([name]) => !LAB_FIELDS.includes(name) && !('lesson' in lab && (name === 'card' || name === 'finished')))
+  const fields = all.filter(([name]) => !LAB_FIELDS.includes(name) && !('lesson' in lab && LESSON_NOTES.includes(name)))
   const runFields = 'mode' in lab ? RUN_FIELDS : LESSON_RUN_FIELDS
   if (!fields.some(([name]) => runFields.includes(name))) return newRecording(withSettings(lab, fields))
   const { build = '', hash = '' } = Object.fromEntries(fields.splice(-2))
@@ -89,11 +93,13 @@ export function parseLink(fragment: string): Recording {
   if (inputs.some(({ atMs }, at) => atMs >= untilMs || atMs < (inputs[at - 1]?.atMs ?? 0))) throw new Refused(CUT_SHORT)
   const own = settings.filter(([name, value]) => name !== 'defaults' || value !== EARLIER_DEFAULTS.defaults)
   const hasEarlierDefaults = own.length < settings.length || EARLIER_BUILD.test(build)
+  const outline = 'lesson' in lab ? parseOutline(Object.fromEntries(all).outline ?? '') : null
   return {
     setup: { ...withSettings(lab, own), ...(hasEarlierDefaults && { hasEarlierDefaults }) },
     inputs,
     untilMs,
     origin: { build, hash },
+    ...(outline !== null && { outline }),
   }
 }
 

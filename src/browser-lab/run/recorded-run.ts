@@ -6,6 +6,7 @@
 import { parseGameLine } from '../../course/challenges/game-lines.ts'
 import type { GameState } from '../../course/challenges/game-state.ts'
 import type { ProgressSaver } from '../../course/lessons/lesson-lab.ts'
+import { type LessonStop, outlineOf } from '../../course/lessons/places/outline.ts'
 import type { LessonPlayer } from '../../course/lessons/player/player.ts'
 import type { PlayPhase } from '../../course/lessons/player/state.ts'
 import type { Answer } from '../../lab/answer-types.ts'
@@ -42,6 +43,8 @@ export class RecordedRun {
   readonly setup: Setup
   readonly lab: Lab
   readonly player: LessonPlayer | null
+  /** Set in a lesson that is no challenge. */
+  readonly outline: readonly LessonStop[] | undefined
   readonly inputs: TimedInput[] = []
   /** The lab time at the end of the last tick. It is read once a tick, because each reading advances the clock by a nanosecond. */
   labNs = 0
@@ -72,6 +75,7 @@ export class RecordedRun {
     this.#booted = booted
     this.lab = lab
     this.player = player
+    this.outline = player === null || this.game !== undefined ? undefined : outlineOf(player.state.lesson.parts)
   }
 
   get nowMs(): number {
@@ -115,7 +119,14 @@ export class RecordedRun {
 
   /** Returns the recording up to an earlier tick, at which the computer had this hash. */
   recording(build: string, untilMs = this.nowMs, hash = this.hash): Recording {
-    return { setup: this.setup, inputs: this.inputs.filter(({ atMs }) => atMs < untilMs), untilMs, origin: { build, hash } }
+    const { setup, outline } = this
+    return {
+      setup,
+      inputs: this.inputs.filter(({ atMs }) => atMs < untilMs),
+      untilMs,
+      origin: { build, hash },
+      ...(outline && { outline }),
+    }
   }
 
   /** Rejects with Refused at a limit of the page, and with ComputerFailure if the computer has to stop. */

@@ -1,4 +1,6 @@
 /** A recording determines a run on the simulated computer: how it starts, and each input with its virtual time. */
+import type { Outline } from '../../course/lessons/places/outline.ts'
+import type { Place } from '../../course/lessons/places/place.ts'
 
 /** Inputs reach the run, and the page looks at it, only at multiples of this much virtual time. */
 export const TICK_MS = 20
@@ -48,12 +50,16 @@ export interface Recording {
   readonly untilMs: number
   /** The build that made the recording, and its computer's hash at `untilMs`. Absent if the run has not begun. */
   readonly origin?: { readonly build: string; readonly hash: string }
+  /** The lesson as it was played. Recordings of 0.7.0 and earlier lack it, and so do those of a challenge. */
+  readonly outline?: Outline
 }
 
 /** Asks a replay to follow the lesson's pace instead of the recorded times. */
 export interface CatchUp {
   /** A digest of each block and question of the lesson, as it was recorded. Runs that version 0.4.0 saved lack them. */
   readonly stepDigests?: readonly number[] | undefined
+  /** Set if the lesson has other stops than it had in the recording: how far the student had come. */
+  readonly place?: Place | undefined
 }
 
 export function newRecording(setup: Setup): Recording {

@@ -2,10 +2,10 @@
 import { parseLine } from '../../lab/language/parser/command-parser.ts'
 import { labContext } from '../../lab/suites/lab-loader.ts'
 import { loadMode } from '../../modes/load-mode.ts'
-import { hasReachedChange, mustWait } from './catch-up.ts'
+import { hasReachedChange, mustWait, playToPlace } from './catch-up.ts'
 import { whyNotCommand } from './page-rules.ts'
 import type { GivenCommand, RecordedRun } from './recorded-run.ts'
-import { type CatchUp, type Recording, Refused, TICK_MS, type TimedInput } from './recording.ts'
+import { type CatchUp, type Input, type Recording, Refused, TICK_MS, type TimedInput } from './recording.ts'
 
 export interface ReplayListener {
   onCommand(line: string, given: GivenCommand): void
@@ -30,10 +30,12 @@ async function checkLines({ lab }: RecordedRun, inputs: readonly TimedInput[]): 
 
 /**
  * Gives the run each input at its time, and resolves at `untilMs`. A line that this version cannot parse is left out. A challenge may take
- * longer than in the version that made the link, and is then played to its end. With `catchUp`, inputs may be delayed or left out.
+ * longer than in the version that made the link, and is then played to its end. With `catchUp`, inputs may be delayed. With its
+ * `place`, they end at the lesson's first change, and the lesson is played on to that place.
  */
 export async function replay(run: RecordedRun, recording: Recording, listener: ReplayListener, catchUp?: CatchUp): Promise<void> {
   const { inputs, untilMs, origin } = recording
+  const place = catchUp?.place
   await checkLines(run, inputs)
   let next = 0
   let delayMs = 0
@@ -45,7 +47,7 @@ export async function replay(run: RecordedRun, recording: Recording, listener: R
     return next < inputs.length || game.activity !== 'waiting'
   }
   while (!isDue(untilMs) || isDelayed() || isGameBehind()) {
-    if (catchUp !== undefined && hasReachedChange(run, catchUp)) return
+    if (place !== undefined && hasReachedChange(run, place)) break
     if (isDelayed()) delayMs += TICK_MS
     for (let input = inputs[next]; input !== undefined && isDue(input.atMs); input = inputs[++next]) {
       if (input.type === 'do' && !run.takesCommand) break
@@ -54,9 +56,10 @@ export async function replay(run: RecordedRun, recording: Recording, listener: R
     await run.tick()
     listener.onTick()
   }
+  if (place !== undefined) await playToPlace(run, place, (input) => give(run, input, listener), listener.onTick)
 }
 
-function give(run: RecordedRun, input: TimedInput, listener: ReplayListener): void {
+function give(run: RecordedRun, input: Input, listener: ReplayListener): void {
   if (!('line' in input)) {
     run.press(input)
     return

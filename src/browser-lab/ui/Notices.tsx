@@ -7,7 +7,7 @@ import { useClient, useLab, useNews } from './use-lab.ts'
 
 const LOST_RUN = 'The earlier run cannot be continued. The page or the lesson may have changed since then.'
 const CAUGHT_UP =
-  'The page or the lesson has changed since your last visit. You continue at the first step that has changed, which may be the start.'
+  "The page or the lesson has changed since this run was made. Today's lesson was played up to the same place. The answers are kept, except to questions that have changed."
 
 /** A notice ends with its session. */
 export function Notices(): JSX.Element {

@@ -296,10 +296,14 @@ export class LabClient {
     return message.type === 'ready' && message.differs ? this.#resuming?.onDifference : undefined
   }
 
-  /** An input in the past gets a new entry in the browser's history, so that Back returns to the abandoned run. */
+  /**
+   * An input in the past gets a new entry in the browser's history, so that Back returns to the abandoned run. The link of a lesson that
+   * has changed keeps its entry.
+   */
   #reopen(request: SessionRequest): void {
-    const { isShared, historyEntry } = this.state
+    const { isShared, historyEntry, link } = this.state
     if (request.recording.origin === undefined) this.start(request.recording.setup)
+    else if (request.catchUp !== undefined) this.#open(request, { link, hasCaughtUp: true })
     else this.#open({ ...request, isShared }, { historyEntry: historyEntry + 1 })
   }
 

@@ -11,6 +11,7 @@ import { messageOf } from '../../util/error-message.ts'
 import { residentBytes } from '../../util/io/procfs.ts'
 import type { LessonInput } from '../lesson/lesson-view.ts'
 import type { FromWorker, SessionRequest, ToWorker } from '../messages.ts'
+import { placeInChangedLesson } from '../run/catch-up.ts'
 import { linkOf } from '../run/link.ts'
 import type { NextInput } from '../run/next-input.ts'
 import { whyNotCommand } from '../run/page-rules.ts'
@@ -102,8 +103,13 @@ export class Session {
   }
 
   /** Resolves when the session is over. Rejects if the recording cannot be replayed. */
-  async run({ recording, next, waits = false, card = 0, jump, catchUp }: SessionRequest): Promise<void> {
-    await this.#replay(recording, catchUp)
+  async run(request: SessionRequest): Promise<void> {
+    const { recording, next, waits = false, card = 0, jump, isShared = false, catchUp } = request
+    const place = placeInChangedLesson(this.#run, recording, catchUp?.stepDigests)
+    await this.#replay(recording, catchUp && { place })
+    const differs = recording.origin !== undefined && recording.origin.hash !== this.#run.hash
+    if (isShared && differs && catchUp === undefined && place !== undefined)
+      return this.#end({ type: 'reopen', request: { ...request, catchUp: {} } })
     await yogaLoaded
     const { screen } = this.#page
     // Only `play` leaves the screen.
@@ -115,7 +121,7 @@ export class Session {
     if (card > 0 || catchUp !== undefined) this.#pacer.skip()
     if (jump !== undefined) this.#jumpTo(jump)
     this.#postMoment()
-    this.#post({ type: 'ready', differs: recording.origin !== undefined && recording.origin.hash !== this.#run.hash })
+    this.#post({ type: 'ready', differs })
     setTimeout(() => this.#post({ type: 'lessons', lessons: menuLessons() }))
     if (next !== undefined) this.#gate.pass(() => this.#give(next))
     await this.#followRealTime()

@@ -164,12 +164,12 @@ describeInChromium('coming back to the page', (visit) => {
   const STEPS = ['put a mine', 'put b mine', 'put c mine'].map((line) => `Write.\n\n\`\`\`lab\n> ${line}\n\`\`\`\n\n`)
   const QUESTION = '```predict\nDoes it work?\n- [x] yes\n- [ ] no\nbecause: it does\n```\n\n'
   const ASKING = `---\nmode: raft\nnodes: 3\n---\n# Mine\n\n${STEPS[0]}${QUESTION}${STEPS[1]}${STEPS[2]}`
-  for (const [what, before, after, keys, tags = ['deep']] of [
+  for (const [what, before, after, keys, answers = 1, tags = ['deep']] of [
     ['its prose', 'Write.', 'First a word.\n\nThen write.', ['a', 'b']],
     ['a setting that delays the start', 'nodes: 3', 'nodes: 3\nelection: 3000-4000ms', ['a', 'b']],
-    ['its steps, up to a new one', STEPS[1], STEPS[1].replace('put b', 'put new') + STEPS[1], ['a'], []],
-    ['its steps, up to a removed one', STEPS[1], '', ['a']],
-    ['a question, up to that question', '- [x] yes\n- [ ] no', '- [ ] no\n- [x] yes', ['a']],
+    ['its steps, with a new one', STEPS[0], STEPS[0].replace('put a', 'put new') + STEPS[0], ['new', 'a', 'b'], 1, []],
+    ['its steps, without a removed one', STEPS[1], '', ['a']],
+    ['a question, which stays unanswered', '- [x] yes\n- [ ] no', '- [ ] no\n- [x] yes', ['a', 'b'], 0],
   ])
     it(`continues a lesson after an edit of ${what}`, { timeout: TEST_MS, tags }, async () => {
       const own = freshFolder()
@@ -182,7 +182,24 @@ describeInChromium('coming back to the page', (visit) => {
         expect(await takeLesson(page)).toMatchObject({ passed: true })
         expect(await storedProgress(page, 'mine')).toMatchObject({ asked: 1, finishedAt: expect.any(String) })
         expect(await reload(page)).toMatchObject({ hasLostRun: false, hasCaughtUp: false })
+        expect((await copyAndReplay(page)).lesson.predictions.size).toBe(answers)
       }
       await visit(`${await pageOf(ASKING, own)}#lesson=mine`, look, CALM)
     })
+
+  it('plays an edited lesson up to the place of a link', { timeout: TEST_MS, tags: 'deep' }, async () => {
+    const own = freshFolder()
+    const look = async (page: Page) => {
+      await takeLesson(page, { onCard: async (main) => main === 'run' && (await keysOf(page)).length === 2 })
+      const { link } = await copyAndReplay(page)
+      await pageOf(ASKING.replace(STEPS[0], STEPS[0].replace('put a', 'put new') + STEPS[0]), own)
+      await page.evaluate(() => localStorage.clear())
+      await page.goto('about:blank')
+      await page.goto(link)
+      expect(await opened(page)).toMatchObject({ isShared: true, hasCaughtUp: true })
+      expect(await keysOf(page)).toEqual(['new', 'a', 'b'])
+      expect(await storedProgress(page, 'mine')).toBeNull()
+    }
+    await visit(`${await pageOf(ASKING, own)}#lesson=mine`, look, CALM)
+  })
 })

@@ -4,6 +4,7 @@ import type { LabSource } from '../../../lab/suites/lab-loader.ts'
 import { ciSliceOf } from '../../../util/ci-slice.ts'
 import { messageOf } from '../../../util/error-message.ts'
 import { plural } from '../../../util/plural.ts'
+import { lessonNameOf } from '../../lessons/catalogue.ts'
 import type { LessonProgress } from '../../lessons/progress-store.ts'
 import type { Marker } from '../mark-class.ts'
 import { type MarkRow, sanitiseLine } from '../mark-row.ts'
@@ -12,6 +13,7 @@ import type { StudentFile } from '../submissions/class-work.ts'
 import { findLinks, hasInput, lessonOfLink } from '../submissions/link-finder.ts'
 import { fingerprintsOf } from '../submissions/work-fingerprint.ts'
 import { inTemporaryFolder } from '../temporary-folder.ts'
+import { type EarlierRun, earlierRunOf } from './earlier-run.ts'
 import { NO_LINK, whyNoLink } from './missing-link.ts'
 
 export interface PlayedLesson {
@@ -45,6 +47,7 @@ export function lessonMarker(
   signal: AbortSignal,
 ): Marker<StudentFile & Fingerprinted> {
   const all = files.map((file) => ({ ...file, ...fingerprintsOf(source.text, file, names) }))
+  const bundledName = lessonNameOf(source)
   const judge = async ({ content }: StudentFile, baseDir: string): Promise<Outcome> => {
     if (!content.ok) return undecided(content.why)
     const links = findLinks(content.text).filter((link) => !findLinks(source.text).includes(link))
@@ -52,7 +55,10 @@ export function lessonMarker(
     if (own.length === 0) return undecided(whyNoLink(links, names))
     const outcomes: Outcome[] = []
     for (const fragment of own) {
-      const outcome = await replay({ fragment, file: source.file, baseDir }, signal).then(outcomeOf, (error) => undecided(messageOf(error)))
+      const outcome = await replay({ fragment, file: source.file, baseDir }, signal).then(
+        (played) => outcomeOf(played, earlierRunOf(fragment, bundledName, source)),
+        (error) => undecided(messageOf(error)),
+      )
       if (outcome.isFinished === true) return outcome
       outcomes.push(outcome)
     }
@@ -93,18 +99,30 @@ export function isFinished({ progress: { of }, stepsRun, unanswered }: PlayedLes
   return stepsRun === of && unanswered === 0
 }
 
-function outcomeOf(played: PlayedLesson): Outcome {
+function finished({ right, asked }: Pick<LessonProgress, 'right' | 'asked'>): Outcome {
+  const prediction = predictionOf(right, asked)
+  return { isFinished: true, text: asked === 0 ? 'finished' : `finished, ${prediction}`, prediction }
+}
+
+function predictionOf(right: number, asked: number): string {
+  return asked === 0 ? '' : `${right} of ${asked} right`
+}
+
+/** The inputs for an earlier version of the lesson mean something else in today's, so they are judged by their own version. */
+function outcomeOf(played: PlayedLesson, earlier: EarlierRun | null): Outcome {
+  if (earlier?.isFinished === true) return finished(earlier)
+  if (earlier !== null && (earlier.wasLonger || !isFinished(played)))
+    return undecided('the link was made with an earlier version of this lesson, and does not show that it was finished')
   const { progress, stepsRun, unanswered, isExact, mayHaveFinished } = played
   const { of, right, asked } = progress
-  const prediction = asked === 0 ? '' : `${right} of ${asked} right`
-  if (isFinished(played)) return { isFinished: true, text: asked === 0 ? 'finished' : `finished, ${prediction}`, prediction }
+  if (isFinished(played)) return finished(progress)
   const reached = [
     `${stepsRun} of ${of} steps passed`,
     ...(unanswered > 0 ? [`${plural(unanswered, 'question')} without an answer`] : []),
   ].join(', ')
   if (isExact && mayHaveFinished)
     return undecided(`the student may have finished before copying this link. Ask for the one from "Hand in"; here, ${reached}`)
-  if (isExact) return { isFinished: false, text: `not finished: ${reached}`, prediction }
+  if (isExact) return { isFinished: false, text: `not finished: ${reached}`, prediction: predictionOf(right, asked) }
   return undecided(`the link was made by another version, or with another text of this lesson; here, ${reached}`)
 }
 
