@@ -147,7 +147,7 @@ function inputOf([type, value]: Field): TimedInput {
   throw new Refused('The link has a part that this page does not know. It is damaged, or comes from a newer version')
 }
 
-/** Notes in the link of a lesson that its author has also finished that lesson, although this link may not show it. */
+/** Notes in the link of a lesson that its author has also finished that lesson, or has a better run of that challenge. */
 export function withFinishedNote(fragment: string): string {
   return fragment.replace('&until=', '&finished=yes&until=')
 }

@@ -8,6 +8,7 @@ import type { ColourScheme, FromWorker, Moment, SessionRequest, ToWorker } from 
 import type { PageContent } from '../pack/page-content.ts'
 import { cardOf, linkOf, namesPictureAlone, parseLink, withFinishedNote, withView } from '../run/link.ts'
 import { newRecording, type Recording, type Setup } from '../run/recording.ts'
+import { isWorse, resultOf } from './challenge-result.ts'
 import type { LabState } from './lab-state.ts'
 import { LessonRuns } from './lesson-runs.ts'
 import type { PageData } from './page-data.ts'
@@ -56,7 +57,7 @@ export class LabClient {
   readonly #data: PageData
   readonly #listeners = new Set<(news: LabNews | null) => void>()
   readonly #lessonRuns = new LessonRuns(location.pathname)
-  /** The runs to hand in. Only another finished run replaces one. */
+  /** The runs to hand in. Only another finished run replaces one, or in a challenge one that is no worse. */
   readonly #finishedRuns = new LessonRuns(location.pathname, 'finished')
   /** Set during the replay of a saved run: what to do if it fails, and if it gives another run. */
   #resuming: { readonly onFailure: () => void; readonly onDifference?: () => void } | null = null
@@ -106,9 +107,9 @@ export class LabClient {
     this.#resume({ lesson }, this.#entryFor({ lesson }))
   }
 
-  /** Returns the fragment of the user's own finished run of a lesson. */
-  finishedRunOf(lesson: string): string | null {
-    return this.#finishedRuns.get(lesson)?.fragment ?? null
+  /** Returns the user's own finished run of a lesson, or the best run of a challenge. */
+  finishedRunOf(lesson: string): SavedRun | null {
+    return this.#finishedRuns.get(lesson)
   }
 
   /** Opens the shown lesson in another of its modes, at the same card. */
@@ -287,8 +288,10 @@ export class LabClient {
   }
 
   #withNote(fragment: string): string {
-    const lesson = lessonOf(this.state)
-    return lesson === null || this.finishedRunOf(lesson) === null ? fragment : withFinishedNote(fragment)
+    const [lesson, view] = [lessonOf(this.state), this.state.lesson]
+    const finished = lesson === null ? null : this.#finishedRuns.get(lesson)
+    const isAsGood = view !== null && finished?.result !== undefined && !isWorse(resultOf(view), finished.result)
+    return finished === null || isAsGood ? fragment : withFinishedNote(fragment)
   }
 
   #fallbackFor(message: FromWorker): (() => void) | undefined {
@@ -331,11 +334,19 @@ export class LabClient {
 
   #showLesson(lesson: LessonView): void {
     const { saved, lesson: before } = this.state
+    this.#keepBestRun(lesson)
     this.#update({
       lesson,
       ...(saved !== null && saved.card !== lesson.index && { saved: { ...saved, card: lesson.index } }),
       ...(`${before?.direction.views ?? []}` !== `${lesson.direction.views}` && { chosenViews: null }),
     })
+  }
+
+  /** The latest checkpoint is never behind the card, so it has the moves that the card shows. */
+  #keepBestRun(view: LessonView): void {
+    const [saved, challenge, result] = [this.state.saved, lessonOf(this.state), resultOf(view)]
+    if (saved === null || saved.isShared || challenge === null || result === null) return
+    if (!isWorse(result, this.#finishedRuns.get(challenge)?.result)) this.#finishedRuns.set(challenge, { ...saved, result })
   }
 
   #show(moment: Moment): void {

@@ -3,6 +3,7 @@ import { fnv1a } from '../../util/fnv1a.ts'
 import type { PageContent } from '../pack/page-content.ts'
 import { parseLink } from '../run/link.ts'
 import { type CatchUp, type Recording, Refused, type Setup } from '../run/recording.ts'
+import type { ChallengeResult } from './challenge-result.ts'
 
 export interface SavedRun extends CatchUp {
   /** The recording, as a link. */
@@ -12,6 +13,8 @@ export interface SavedRun extends CatchUp {
   readonly isShared: boolean
   /** The index of the lesson's card that was shown. */
   readonly card?: number
+  /** Set in the best run of a challenge. */
+  readonly result?: ChallengeResult
 }
 
 export function isSavedRun(value: unknown): value is SavedRun {

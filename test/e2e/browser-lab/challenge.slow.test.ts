@@ -51,7 +51,7 @@ describeInChromium('a challenge in the page', (visit) => {
         expect(await roundIn(page)).toBe('repair')
         await repair(page, 'r=2')
         expect(await roundIn(page)).toBe('done')
-        expect(await page.getByRole('group', { name: 'Hand in' }).innerText()).toContain('r=2')
+        expect(await page.getByRole('group', { name: 'This run' }).innerText()).toContain('r=2')
         const saved = await download(page)
         expect(saved).toMatch(/\/stale-seat\.md$/)
         // The lab passes only with the settings before the repair.
@@ -65,6 +65,22 @@ describeInChromium('a challenge in the page', (visit) => {
         await button(page, 'Challenges').click()
         expect(await page.locator(`[data-name="${NAME}"]`).innerText()).toContain('won in 3')
         await page.keyboard.press('Escape')
+
+        await page.locator('.page-header').getByRole('button', { name: 'Start again' }).click()
+        await shows(page, '[data-round=attack]')
+        await makeMove(page, 'get seat via=n3', false)
+        const cwd = freshFolder()
+        writeFileSync(join(cwd, 'ada.txt'), (await copyAndReplay(page)).link)
+        await button(page, 'Hand in').click()
+        await shows(page, '.lesson-buttons .link-copied b')
+        writeFileSync(join(cwd, 'bob.txt'), await page.evaluate(() => navigator.clipboard.readText()))
+        const { out } = await runBuilt(['mark', 'ada.txt', 'bob.txt', '--key', NAME, '--csv', '-'], '', cwd)
+        expect(out.match(/^\w+,(?:attack|repair),\d*,\d+/gm)).toEqual([
+          'ada,attack,,2',
+          'ada,repair,,1',
+          'bob,attack,2,2',
+          'bob,repair,1,1',
+        ])
 
         await page.evaluate(() => localStorage.clear())
         await page.goto(link)

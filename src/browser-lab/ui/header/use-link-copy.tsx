@@ -1,18 +1,19 @@
 /** "Copy link" puts a link to the shown moment on the clipboard, or else into a field. */
 import { useEffect, useState } from 'preact/hooks'
+import { describeResult } from '../challenge-result.ts'
 import { Dialog } from '../Dialog.tsx'
 import { IconButton } from '../IconButton.tsx'
+import type { SavedRun } from '../saved-run.ts'
 import { hasRun } from '../shown-lab.ts'
 import { useClient, useLab } from '../use-lab.ts'
 import { type ExportControls, requestExport } from './exports.ts'
 
 const CONFIRMATION_MS = 8_000
 const REPEATS = 'It repeats this run up to this moment.'
-const HANDS_IN = 'It shows that you have finished the lesson. Send it to your teacher.'
 const ON_DISK = 'This page is a file on your disk. The receiver needs the same file, and puts the part from # after its address.'
 
-/** With `finished`, it is "Hand in", and copies the link of that fragment. */
-export function useLinkCopy(finished?: string): ExportControls {
+/** With `finished`, it is "Hand in", and copies the link of that run. */
+export function useLinkCopy(finished?: SavedRun): ExportControls {
   const client = useClient()
   const isEnabled = useLab(hasRun)
   const [link, setLink] = useState<{ readonly url: string; readonly isCopied: boolean } | null>(null)
@@ -21,12 +22,12 @@ export function useLinkCopy(finished?: string): ExportControls {
     return () => clearTimeout(timer)
   }, [link])
   const copy = async (): Promise<void> => {
-    const exported = finished === undefined ? requestExport(client, 'link') : Promise.resolve({ fragment: finished })
+    const exported = finished === undefined ? requestExport(client, 'link') : Promise.resolve(finished)
     const coming = exported.then((news) => news && `${location.href.split('#')[0]}#${news.fragment}`)
     const [url, isCopied] = await Promise.all([coming, writeClipboard(coming)])
     setLink(url === null ? null : { url, isCopied })
   }
-  const about = finished === undefined ? REPEATS : HANDS_IN
+  const about = finished === undefined ? REPEATS : aboutHandIn(finished)
   const onDisk = location.protocol === 'file:' && <p>{ON_DISK}</p>
   return {
     button:
@@ -59,6 +60,11 @@ export function useLinkCopy(finished?: string): ExportControls {
       </>
     ),
   }
+}
+
+function aboutHandIn({ result }: SavedRun): string {
+  const work = result === undefined ? 'your finished run of the lesson' : `your best run: ${describeResult(result)}`
+  return `It has ${work}. Send it to your teacher.`
 }
 
 /** Safari allows a write only during the click, so the write begins at once, with a promise of the text. Returns false if it is refused. */

@@ -57,8 +57,8 @@ export function Controls({ round, patterns, repairs, choice }: ChallengeView): J
           ))}
         </fieldset>
       )}
-      <fieldset aria-label="Hand in">
-        {choice === null ? 'Hand in:' : `Hand in with ${choice}:`} {link.button} {download.button}
+      <fieldset aria-label="This run">
+        {choice === null ? 'This run:' : `This run, with ${choice}:`} {link.button} {download.button}
       </fieldset>
       {link.result}
       {download.result}

@@ -94,7 +94,7 @@ function Card({ view }: { readonly view: LessonView }): JSX.Element {
           .map((button) => (
             <Button key={button.id} button={button} look="" act={act} />
           ))}
-        {challenge === undefined && index === count - 1 && lesson !== null && !isShared && <HandIn lesson={lesson} />}
+        {index === count - 1 && lesson !== null && !isShared && <HandIn lesson={lesson} />}
         {isAsking && <span class="muted">Choose an answer.{buttons.length === 0 && ' A guess is enough.'}</span>}
         {main !== undefined && <Button button={main} look={main.id === 'skip' ? 'main-action' : 'main-action primary'} act={act} />}
       </div>

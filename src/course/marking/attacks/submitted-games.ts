@@ -56,6 +56,7 @@ function addLink(found: SubmittedGames, fragment: string, page: PageLinks): bool
     found.games.push({ lines: run.lines, from: 'link' })
     // A link in a handout stands for its empty blocks.
     found.rejected.clear()
+    if (new URLSearchParams(fragment).has('finished')) found.doubt ??= 'the student has a better run. Ask for the link from "Hand in"'
     if (run.build !== page.build) found.doubt ??= `the link was made by version ${run.build}, and this is ${page.build}`
   } catch (error) {
     found.doubt = messageOf(error)
