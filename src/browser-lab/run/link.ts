@@ -152,6 +152,11 @@ export function withFinishedNote(fragment: string): string {
   return fragment.replace('&until=', '&finished=yes&until=')
 }
 
+/** Adds the random word by which `mark` tells a copied link from the equal run of another student. */
+export function withWord(fragment: string, word: string | undefined): string {
+  return word === undefined ? fragment : fragment.replace('&until=', `&${new URLSearchParams({ word })}&until=`)
+}
+
 /** The pages of 0.6.0 and earlier made no such note. */
 export function mayHaveFinished(fragment: string): boolean {
   const fields = new URLSearchParams(fragment)

@@ -1,18 +1,19 @@
 /** The page's end of the worker: it starts sessions, sends the user's actions, and holds what the worker has reported. */
 
+import { wordOfLink } from '../../course/marking/hand-in-words.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { MAX_RUN_EVENTS } from '../diagram/run-event.ts'
 import type { LessonView } from '../lesson/lesson-view.ts'
 import type { View } from '../lesson/show-comment.ts'
 import type { ColourScheme, FromWorker, Moment, SessionRequest, ToWorker } from '../messages.ts'
 import type { PageContent } from '../pack/page-content.ts'
-import { cardOf, linkOf, namesPictureAlone, parseLink, withFinishedNote, withView } from '../run/link.ts'
+import { cardOf, linkOf, namesPictureAlone, parseLink, withFinishedNote, withView, withWord } from '../run/link.ts'
 import { newRecording, type Recording, type Setup } from '../run/recording.ts'
 import { isWorse, resultOf } from './challenge-result.ts'
 import type { LabState } from './lab-state.ts'
 import { LessonRuns } from './lesson-runs.ts'
 import type { PageData } from './page-data.ts'
-import { labDigestOf, recordingOf, type SavedRun } from './saved-run.ts'
+import { labDigestOf, recordingOf, type SavedRun, withOwnWord } from './saved-run.ts'
 import { lessonOf, shownSetup } from './shown-lab.ts'
 import { loadProgress, storeProgress } from './stored-progress.ts'
 import { TerminalPane } from './terminal/terminal-pane.ts'
@@ -89,7 +90,8 @@ export class LabClient {
       const recording = withView(fragment, false) === '' ? newRecording(this.#firstSetup) : parseLink(fragment)
       const { setup, untilMs } = recording
       const jump = cardOf(fragment)
-      if (untilMs > 0) this.#open({ recording, waits: true, isShared: true, jump }, { ...view, link: { fragment, untilMs } })
+      if (untilMs > 0)
+        this.#open({ recording, waits: true, isShared: true, jump }, { ...view, link: { fragment, untilMs } }, wordOfLink(fragment))
       else this.#resume(setup, view, saved, jump)
     } catch (error) {
       this.#close(messageOf(error), { ...NO_RUN, ...view, session: this.state.session + 1, setup: null, link: { fragment, untilMs: 0 } })
@@ -109,7 +111,11 @@ export class LabClient {
 
   /** Returns the user's own finished run of a lesson, or the best run of a challenge. */
   finishedRunOf(lesson: string): SavedRun | null {
-    return this.#finishedRuns.get(lesson)
+    const stored = this.#finishedRuns.get(lesson)
+    if (stored === null) return null
+    const run = withOwnWord(stored)
+    if (run !== stored) this.#finishedRuns.set(lesson, run)
+    return { ...run, fragment: withWord(run.fragment, run.word) }
   }
 
   /** Opens the shown lesson in another of its modes, at the same card. */
@@ -178,7 +184,7 @@ export class LabClient {
       this.#resume(setup, { ...change, hasLostRun: true }, null, jump)
     }
     if (saved === null) this.#open({ ...newRequest(setup), jump }, change)
-    else this.#continue(setup, saved, change, giveUp, jump)
+    else this.#continue(setup, withOwnWord(saved), change, giveUp, jump)
   }
 
   /** A lesson has one stored run, which may be of another mode. It will not do for a link that names a mode or a card. */
@@ -210,7 +216,7 @@ export class LabClient {
   }
 
   /** Ending the old worker frees all its memory, and stops any computation. */
-  #open(request: SessionRequest, change: Partial<LabState>): void {
+  #open(request: SessionRequest, change: Partial<LabState>, word?: string): void {
     this.#resuming = null
     this.#worker?.terminate()
     const worker = this.#data.startWorker()
@@ -223,7 +229,7 @@ export class LabClient {
     this.send({ type: 'visibility', isHidden: document.hidden })
     const { recording, isShared = false } = request
     const { setup } = recording
-    const saved = { fragment: linkOf(recording), labDigest: labDigestOf(setup, content), isShared }
+    const saved = withOwnWord({ fragment: linkOf(recording), labDigest: labDigestOf(setup, content), isShared, word })
     this.#update({ ...NO_RUN, session: this.state.session + 1, phase: { name: 'starting' }, setup, saved, isShared, ...change })
   }
 
@@ -272,7 +278,7 @@ export class LabClient {
         this.#reopen(message.request)
         break
       case 'link':
-        this.#tell({ type: 'link', fragment: withView(this.#withNote(message.fragment), this.state.isPictureAlone) })
+        this.#tell({ type: 'link', fragment: withView(this.#withNotes(message.fragment), this.state.isPictureAlone) })
         break
       case 'stopped':
         this.#forgetLessonRun()
@@ -287,9 +293,11 @@ export class LabClient {
     }
   }
 
-  #withNote(fragment: string): string {
+  #withNotes(run: string): string {
     const [lesson, view] = [lessonOf(this.state), this.state.lesson]
-    const finished = lesson === null ? null : this.#finishedRuns.get(lesson)
+    if (lesson === null) return run
+    const fragment = withWord(run, this.state.saved?.word)
+    const finished = this.#finishedRuns.get(lesson)
     const isAsGood = view !== null && finished?.result !== undefined && !isWorse(resultOf(view), finished.result)
     return finished === null || isAsGood ? fragment : withFinishedNote(fragment)
   }
@@ -304,10 +312,10 @@ export class LabClient {
    * has changed keeps its entry.
    */
   #reopen(request: SessionRequest): void {
-    const { isShared, historyEntry, link } = this.state
+    const { isShared, historyEntry, link, saved } = this.state
     if (request.recording.origin === undefined) this.start(request.recording.setup)
-    else if (request.catchUp !== undefined) this.#open(request, { link, hasCaughtUp: true })
-    else this.#open({ ...request, isShared }, { historyEntry: historyEntry + 1 })
+    else if (request.catchUp !== undefined) this.#open(request, { link, hasCaughtUp: true }, saved?.word)
+    else this.#open({ ...request, isShared }, { historyEntry: historyEntry + 1 }, saved?.word)
   }
 
   /** If a lesson is open in several tabs, the stored run is that of the tab with the latest input. */

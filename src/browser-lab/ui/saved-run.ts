@@ -13,6 +13,8 @@ export interface SavedRun extends CatchUp {
   readonly isShared: boolean
   /** The index of the lesson's card that was shown. */
   readonly card?: number
+  /** The random word for the links of a lesson's run. A shared run has that of its link. Runs of 0.7.0 and earlier lack it. */
+  readonly word?: string | undefined
   /** Set in the best run of a challenge. */
   readonly result?: ChallengeResult
 }
@@ -21,6 +23,12 @@ export function isSavedRun(value: unknown): value is SavedRun {
   const { fragment, labDigest, isShared, card = 0, stepDigests = [] }: Record<string, unknown> = Object(value)
   const hasDigests = typeof labDigest === 'number' && Array.isArray(stepDigests)
   return typeof fragment === 'string' && hasDigests && typeof isShared === 'boolean' && Number.isInteger(card)
+}
+
+/** Gives the user's own run a word, unless it has one. With 64 random bits, no two students draw the same. */
+export function withOwnWord(run: SavedRun): SavedRun {
+  if (run.isShared || run.word !== undefined) return run
+  return { ...run, word: [...crypto.getRandomValues(new Uint32Array(2))].map((bits) => bits.toString(36).padStart(7, '0')).join('') }
 }
 
 export function labDigestOf(setup: Setup, { files }: PageContent): number {

@@ -5,10 +5,11 @@ import { exit } from '../../util/exit-code-table.ts'
 import { groupBy } from '../../util/group-by.ts'
 import { guardOutputs } from '../../util/io/output-guard.ts'
 import { outputKinds } from '../../util/io/output-kinds.ts'
+import { type WithWords, warningsOfEqualWords } from './hand-in-words.ts'
 import type { Fingerprinted, LabName, MarkRequest, MarkResult, StudentMarked, StudentName } from './marking-types.ts'
 import { type FoundWork, warningsAbout } from './submissions/unmarked-entries.ts'
 
-export interface ClassSubmission extends StudentName, Fingerprinted {}
+export interface ClassSubmission extends StudentName, Fingerprinted, WithWords {}
 
 /** What one kind of key adds to the shared steps. */
 export interface Marker<Submission extends ClassSubmission = ClassSubmission> {
@@ -76,13 +77,15 @@ export async function markClass(
   }
   // A platform shows its output to the student, who must not see a hidden check.
   const keyWarnings = single === undefined ? keyWarningsOf(results) : []
+  // The copy of a link may be in another slice, or may have been marked before.
+  const copyWarnings = labs.flatMap(({ lab, marker }) => warningsOfEqualWords(lab, marker.submissionsIn(undefined)))
   const students = new Set(due.map(({ student }) => student))
   return {
     rows: [...groupBy(results, ({ student }) => student).values()].flat().flatMap(({ rows }) => rows),
     labs: labs.map(({ lab }) => lab),
     students: students.size,
     alreadyMarked: new Set(handIns.map(({ student }) => student)).size - students.size,
-    warnings: [...warnings, ...keyWarnings],
+    warnings: [...warnings, ...keyWarnings, ...copyWarnings],
     code: signal.aborted ? exit.interrupted : combineExitCodes(results.map((result) => exitCodeOf(result, request))),
     ms: performance.now() - startedMs,
   }

@@ -9,7 +9,7 @@ import { describeInChromium } from '../chromium.ts'
 import { opened, stateOf, storedProgress, writePage } from './built-page.ts'
 import { makeMove, repair, roundIn } from './challenge-clicks.ts'
 import { action, react, typeCommand } from './lesson-student.ts'
-import { button, CALM, command, copyAndReplay, download, shows, TEST_MS } from './page-actions.ts'
+import { button, CALM, command, copyAndReplay, copyLink, download, shows, TEST_MS } from './page-actions.ts'
 
 const NAME = 'challenges/stale-seat'
 const press = (page: Page, id: string) => react(page, () => action(page, id).click(), false)
@@ -71,9 +71,7 @@ describeInChromium('a challenge in the page', (visit) => {
         await makeMove(page, 'get seat via=n3', false)
         const cwd = freshFolder()
         writeFileSync(join(cwd, 'ada.txt'), (await copyAndReplay(page)).link)
-        await button(page, 'Hand in').click()
-        await shows(page, '.lesson-buttons .link-copied b')
-        writeFileSync(join(cwd, 'bob.txt'), await page.evaluate(() => navigator.clipboard.readText()))
+        writeFileSync(join(cwd, 'bob.txt'), await copyLink(page, 'Hand in'))
         const { out } = await runBuilt(['mark', 'ada.txt', 'bob.txt', '--key', NAME, '--csv', '-'], '', cwd)
         expect(out.match(/^\w+,(?:attack|repair),\d*,\d+/gm)).toEqual([
           'ada,attack,,2',

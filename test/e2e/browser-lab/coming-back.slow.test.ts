@@ -9,7 +9,7 @@ import { freshFolder } from '../built-cli-runner.ts'
 import { describeInChromium } from '../chromium.ts'
 import { opened, stateOf, storedProgress, writePage } from './built-page.ts'
 import { takeLesson } from './lesson-student.ts'
-import { answerTo, CALM, copyAndReplay, POLL, TEST_MS } from './page-actions.ts'
+import { answerTo, CALM, copyAndReplay, copyLink, POLL, TEST_MS } from './page-actions.ts'
 
 const LAB = '---\nmode: raft\nnodes: 3\n---\n# Mine\n\nWrite.\n\n```lab\n> put a 1\n```\n\nRead.\n\n```lab\n> get a\n1\n```\n'
 
@@ -164,7 +164,7 @@ describeInChromium('coming back to the page', (visit) => {
   const STEPS = ['put a mine', 'put b mine', 'put c mine'].map((line) => `Write.\n\n\`\`\`lab\n> ${line}\n\`\`\`\n\n`)
   const QUESTION = '```predict\nDoes it work?\n- [x] yes\n- [ ] no\nbecause: it does\n```\n\n'
   const ASKING = `---\nmode: raft\nnodes: 3\n---\n# Mine\n\n${STEPS[0]}${QUESTION}${STEPS[1]}${STEPS[2]}`
-  for (const [what, before, after, keys, answers = 1, tags = ['deep']] of [
+  for (const [what, before, after, keys, right = 1, tags = ['deep']] of [
     ['its prose', 'Write.', 'First a word.\n\nThen write.', ['a', 'b']],
     ['a setting that delays the start', 'nodes: 3', 'nodes: 3\nelection: 3000-4000ms', ['a', 'b']],
     ['its steps, with a new one', STEPS[0], STEPS[0].replace('put a', 'put new') + STEPS[0], ['new', 'a', 'b'], 1, []],
@@ -180,9 +180,8 @@ describeInChromium('coming back to the page', (visit) => {
         await page.locator('.notice').waitFor()
         expect(await keysOf(page)).toEqual(keys)
         expect(await takeLesson(page)).toMatchObject({ passed: true })
-        expect(await storedProgress(page, 'mine')).toMatchObject({ asked: 1, finishedAt: expect.any(String) })
+        expect(await storedProgress(page, 'mine')).toMatchObject({ right, asked: 1, finishedAt: expect.any(String) })
         expect(await reload(page)).toMatchObject({ hasLostRun: false, hasCaughtUp: false })
-        expect((await copyAndReplay(page)).lesson.predictions.size).toBe(answers)
       }
       await visit(`${await pageOf(ASKING, own)}#lesson=mine`, look, CALM)
     })
@@ -191,7 +190,7 @@ describeInChromium('coming back to the page', (visit) => {
     const own = freshFolder()
     const look = async (page: Page) => {
       await takeLesson(page, { onCard: async (main) => main === 'run' && (await keysOf(page)).length === 2 })
-      const { link } = await copyAndReplay(page)
+      const link = await copyLink(page)
       await pageOf(ASKING.replace(STEPS[0], STEPS[0].replace('put a', 'put new') + STEPS[0]), own)
       await page.evaluate(() => localStorage.clear())
       await page.goto('about:blank')

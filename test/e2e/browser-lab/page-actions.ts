@@ -31,13 +31,17 @@ export async function answerTo(page: Page, line: string) {
   return answer()
 }
 
-/** Returns the copied link, and what Node makes of it. Fails unless that is the same run. */
-export async function copyAndReplay(page: Page) {
+export async function copyLink(page: Page, label = 'Copy link'): Promise<string> {
   await page.evaluate(() => navigator.clipboard.writeText(''))
-  await button(page, 'Copy link').last().click()
+  await button(page, label).last().click()
   const read = () => page.evaluate(() => navigator.clipboard.readText())
   await expect.poll(read, POLL).toContain('#')
-  const link = await read()
+  return read()
+}
+
+/** Returns the copied link, and what Node makes of it. Fails unless that is the same run. */
+export async function copyAndReplay(page: Page) {
+  const link = await copyLink(page)
   const inNode = await replayInNode(new URL(link).hash.slice(1))
   expect(inNode.hash).toBe(inNode.recording.origin?.hash)
   return { link, ...inNode, lines: inNode.recording.inputs.flatMap((input) => input.line ?? []) }

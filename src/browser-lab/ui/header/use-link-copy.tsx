@@ -64,7 +64,7 @@ export function useLinkCopy(finished?: SavedRun): ExportControls {
 
 function aboutHandIn({ result }: SavedRun): string {
   const work = result === undefined ? 'your finished run of the lesson' : `your best run: ${describeResult(result)}`
-  return `It has ${work}. Send it to your teacher.`
+  return `It has ${work}. Send it only to your teacher: a link shows the work, and not who did it.`
 }
 
 /** Safari allows a write only during the click, so the write begins at once, with a promise of the text. Returns false if it is refused. */

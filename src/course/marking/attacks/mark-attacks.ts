@@ -5,6 +5,7 @@ import { messageOf } from '../../../util/error-message.ts'
 import { plural } from '../../../util/plural.ts'
 import type { AnswerKey } from '../answer-key.ts'
 import type { AssignmentKey } from '../assignment-keys.ts'
+import { wordsOf } from '../hand-in-words.ts'
 import type { Marker, MarkingProgress } from '../mark-class.ts'
 import { type MarkRow, sanitiseLine } from '../mark-row.ts'
 import type { Fingerprinted, MarkRequest } from '../marking-types.ts'
@@ -34,7 +35,11 @@ export function attackMarker(
   { replayAttacks: replay, page }: AttackServices,
   signal: AbortSignal,
 ): Marker<Submission> {
-  const all = files.map((file) => ({ ...file, ...fingerprintsOf(source.text, file, names) }))
+  const all = files.map((file) => ({
+    ...file,
+    ...fingerprintsOf(source.text, file, names),
+    words: wordsOf(file.content, names, source.text),
+  }))
   const rounds: readonly Round[] = challenge.repair === null ? ['attack'] : ['attack', 'repair']
   // Saved labs of a short challenge are often equal, and equal lines always give the same result.
   const replays = new Map<string, Promise<ReplayResult>>()

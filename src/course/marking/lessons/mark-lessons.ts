@@ -6,6 +6,7 @@ import { messageOf } from '../../../util/error-message.ts'
 import { plural } from '../../../util/plural.ts'
 import { lessonNameOf } from '../../lessons/catalogue.ts'
 import type { LessonProgress } from '../../lessons/progress-store.ts'
+import { wordsOf } from '../hand-in-words.ts'
 import type { Marker } from '../mark-class.ts'
 import { type MarkRow, sanitiseLine } from '../mark-row.ts'
 import type { Fingerprinted } from '../marking-types.ts'
@@ -46,7 +47,11 @@ export function lessonMarker(
   replay: LessonReplayer,
   signal: AbortSignal,
 ): Marker<StudentFile & Fingerprinted> {
-  const all = files.map((file) => ({ ...file, ...fingerprintsOf(source.text, file, names) }))
+  const all = files.map((file) => ({
+    ...file,
+    ...fingerprintsOf(source.text, file, names),
+    words: wordsOf(file.content, names, source.text),
+  }))
   const bundledName = lessonNameOf(source)
   const judge = async ({ content }: StudentFile, baseDir: string): Promise<Outcome> => {
     if (!content.ok) return undecided(content.why)
