@@ -8,7 +8,7 @@ import { freshFolder, runBuilt } from '../built-cli-runner.ts'
 import { describeInChromium } from '../chromium.ts'
 import { opened, writePage } from './built-page.ts'
 import { takeLesson } from './lesson-student.ts'
-import { button, CALM, copyLink, TEST_MS } from './page-actions.ts'
+import { answerTo, button, CALM, copyLink, TEST_MS } from './page-actions.ts'
 
 const lab = (title: string): string => `---\nmode: raft\nnodes: 3\n---\n# ${title}\n\nWrite.\n\n\`\`\`lab\n> put a 1\n\`\`\`\n`
 
@@ -19,6 +19,21 @@ describeInChromium('a lesson that is assigned', (visit) => {
     for (const name of ['mine', 'other']) writeFileSync(join(cwd, `${name}.md`), lab(name))
     url = await writePage(['mine.md', 'other.md'], cwd)
   })
+
+  it('starts with Enter after it was chosen in the menu', { timeout: TEST_MS }, () =>
+    visit(
+      `${url}#lesson=other`,
+      async (page) => {
+        await opened(page)
+        await button(page, 'Lessons').press('Enter')
+        await page.locator('[data-name=mine]').press('Enter')
+        await page.locator('[data-lesson=mine] .main-action[data-action=run]:focus').waitFor()
+        await page.keyboard.press('Enter')
+        expect(await answerTo(page, 'put a 1')).toMatchObject({ status: 'ok' })
+      },
+      CALM,
+    ),
+  )
 
   it('gives equal runs different links, and names those who hand in a copy', { timeout: TEST_MS }, async () => {
     const look = async (page: Page) => {

@@ -31,6 +31,7 @@ export function LessonsDialog({ list, showList, onOpen, onClose }: LessonsDialog
   const { lessons } = useLab((state) => ({ lessons: state.lessons }))
   const [query, setQuery] = useState('')
   const open = (lesson: string): void => {
+    closeWithoutFocus()
     onOpen()
     client.openLesson(lesson)
   }
@@ -66,6 +67,12 @@ export function LessonsDialog({ list, showList, onOpen, onClose }: LessonsDialog
       <p class="muted">A lesson is learnt when you have played it, and answered every question correctly.</p>
     </Dialog>
   )
+}
+
+/** A dialog returns the focus to the button that opened it. If nothing has the focus, the lesson's card gives it to its main button. */
+function closeWithoutFocus(): void {
+  document.querySelector<HTMLDialogElement>('dialog[open]')?.close()
+  if (document.activeElement instanceof HTMLElement) document.activeElement.blur()
 }
 
 function Overview({ lessons, open }: ListProps): JSX.Element {
