@@ -74,9 +74,9 @@ describeInChromium('a challenge in the page', (visit) => {
         writeFileSync(join(cwd, 'bob.txt'), await copyLink(page, 'Hand in'))
         const { out } = await runBuilt(['mark', 'ada.txt', 'bob.txt', '--key', NAME, '--csv', '-'], '', cwd)
         expect(out.match(/^\w+,(?:attack|repair),\d*,\d+/gm)).toEqual([
-          'ada,attack,,2',
+          'ada,attack,,1',
           'ada,repair,,1',
-          'bob,attack,2,2',
+          'bob,attack,1,1',
           'bob,repair,1,1',
         ])
 

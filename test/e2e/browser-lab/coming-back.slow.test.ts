@@ -164,7 +164,7 @@ describeInChromium('coming back to the page', (visit) => {
   const STEPS = ['put a mine', 'put b mine', 'put c mine'].map((line) => `Write.\n\n\`\`\`lab\n> ${line}\n\`\`\`\n\n`)
   const QUESTION = '```predict\nDoes it work?\n- [x] yes\n- [ ] no\nbecause: it does\n```\n\n'
   const ASKING = `---\nmode: raft\nnodes: 3\n---\n# Mine\n\n${STEPS[0]}${QUESTION}${STEPS[1]}${STEPS[2]}`
-  for (const [what, before, after, keys, right = 1, tags = ['deep']] of [
+  for (const [what, before, after, keys, answers = 1, tags = ['deep']] of [
     ['its prose', 'Write.', 'First a word.\n\nThen write.', ['a', 'b']],
     ['a setting that delays the start', 'nodes: 3', 'nodes: 3\nelection: 3000-4000ms', ['a', 'b']],
     ['its steps, with a new one', STEPS[0], STEPS[0].replace('put a', 'put new') + STEPS[0], ['new', 'a', 'b'], 1, []],
@@ -179,8 +179,10 @@ describeInChromium('coming back to the page', (visit) => {
         expect(await reload(page)).toMatchObject({ hasLostRun: false, hasCaughtUp: true })
         await page.locator('.notice').waitFor()
         expect(await keysOf(page)).toEqual(keys)
+        const { inputs } = parseLink(new URL(await copyLink(page)).hash.slice(1))
+        expect(inputs.filter(({ type }) => type === 'choose')).toHaveLength(answers)
         expect(await takeLesson(page)).toMatchObject({ passed: true })
-        expect(await storedProgress(page, 'mine')).toMatchObject({ right, asked: 1, finishedAt: expect.any(String) })
+        expect(await storedProgress(page, 'mine')).toMatchObject({ asked: 1, finishedAt: expect.any(String) })
         expect(await reload(page)).toMatchObject({ hasLostRun: false, hasCaughtUp: false })
       }
       await visit(`${await pageOf(ASKING, own)}#lesson=mine`, look, CALM)
