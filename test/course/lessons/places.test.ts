@@ -56,7 +56,7 @@ describe('an outline', () => {
   })
 
   it('is known for the released lessons only', () => {
-    expect(releasedOutline('election/first-leader', '0.5.0-1645d091')).not.toBeNull()
+    for (const lesson of ['election/first-leader', 'chord/hops']) expect(releasedOutline(lesson, '0.5.0-1645d091')).not.toBeNull()
     for (const [lesson, build] of [
       ['election/first-leader', '0.3.0-794e74ff'],
       ['election/first-leader', '9.0.0-794e74ff'],
