@@ -2,6 +2,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, describe, expect, it } from 'vitest'
+import { commandNameOfLine } from '../../../src/lab/language/command-classification.ts'
 import { ROOT } from '../built-cli-runner.ts'
 import { describeInChromium } from '../chromium.ts'
 import { opened, storedProgress, writePage } from './built-page.ts'
@@ -14,6 +15,9 @@ const fileOf = (release: string): string => join(RELEASES, release, 'stored', 'p
 const releases = readdirSync(RELEASES).filter((release) => existsSync(fileOf(release)))
 /** The first release with a page, and the latest one. */
 const IN_CI = ['92cc8804', '840f1d07']
+/** This lesson has other rows and headings than in 0.7.0. Its stored run waits at this task, after commands of the same names. */
+const REWRITTEN = { lesson: 'sharded/table-dead-server', task: 'kill n2' }
+const taskIn = (card) => card?.buttons.find(({ id }) => id === 'task')?.command
 
 describeInChromium("today's page", (visit) => {
   let url: string
@@ -29,14 +33,17 @@ describeInChromium("today's page", (visit) => {
     for (const { name, fragment, atMs, nodes, answers, passed, round } of links)
       it(`opens the link of ${name} to the same results`, { tags }, async () => {
         const look = async (page) => ({ ...(await opened(page)), shownRound: round && (await roundIn(page)) })
-        const { phase, moment, scene, shownRound } = await visit(url + fragment, look, CALM)
+        const { phase, moment, scene, setup, shownRound } = await visit(url + fragment, look, CALM)
         expect(phase).toEqual({ name: 'running' })
         if (atMs !== undefined) expect(moment?.atMs).toBe(atMs)
         expect([moment?.lessonEnd?.passed, shownRound]).toEqual([passed, round])
         expect(scene?.nodes.map(({ state }) => state)).toEqual(nodes)
         // Those releases showed a repaired challenge after the lab's own `recover`, although the card said otherwise.
         const shown = answers.filter(({ text }) => round === undefined || text !== 'recover')
-        expect(scene?.commands.map(({ text, answer }) => ({ text, status: answer?.status, value: answer?.value }))).toMatchObject(shown)
+        const compared = setup.lesson === REWRITTEN.lesson ? commandNameOfLine : (text: string) => text
+        expect(
+          scene?.commands.map(({ text, answer }) => ({ text: compared(text), status: answer?.status, value: answer?.value })),
+        ).toMatchObject(shown.map((answer) => ({ ...answer, text: compared(answer.text) })))
       })
 
     it('shows the stored progress', { tags }, () =>
@@ -77,7 +84,14 @@ describeInChromium("today's page", (visit) => {
           const { hasLostRun, scene, lesson: card } = await opened(page)
           expect(hasLostRun).toBe(false)
           const nodes = scene?.nodes.map(({ state }) => state)
-          expect({ heading: card?.heading, nodes, commands: scene?.commands.map(({ text }) => text) }).toEqual(place)
+          const commands = scene?.commands.map(({ text }) => text)
+          if (lesson === REWRITTEN.lesson)
+            expect([taskIn(card), nodes, commands.map(commandNameOfLine)]).toEqual([
+              REWRITTEN.task,
+              place.nodes,
+              place.commands.map(commandNameOfLine),
+            ])
+          else expect({ heading: card?.heading, nodes, commands }).toEqual(place)
           expect(await takeLesson(page)).toMatchObject({ passed: true })
           expect(await storedProgress(page, lesson)).toMatchObject({ right: 1, asked: 1, finishedAt: expect.any(String) })
         }
