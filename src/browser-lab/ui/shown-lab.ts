@@ -23,6 +23,12 @@ export function hiddenPartsOf({ lesson, showsAll, isPictureAlone, isShared }: La
   return isPictureAlone || isShared ? hidden.filter((part) => part !== 'controls') : hidden
 }
 
+/** Whether "Show all controls" has anything to reveal. */
+export function hidesAnything(state: LabState): boolean {
+  const { only = [], panels = [] } = state.showsAll ? {} : (state.lesson?.direction ?? {})
+  return hiddenPartsOf(state).length + only.length + panels.length > 0
+}
+
 const NO_VIEWS: readonly View[] = []
 
 export function viewsOf({ chosenViews, lesson }: LabState): readonly View[] {

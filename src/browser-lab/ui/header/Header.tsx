@@ -1,6 +1,6 @@
 /** The bar at the top: what to open, how to share it, and how the page looks. */
 
-import { hiddenPartsOf, lessonOf } from '../shown-lab.ts'
+import { hidesAnything, lessonOf } from '../shown-lab.ts'
 import { ViewSwitch } from './ViewSwitch.tsx'
 import './header.css'
 import type { JSX } from 'preact'
@@ -27,7 +27,7 @@ export function Header({ isPictureAlone, setPictureAlone, startStory }: HeaderPr
   const [isMenuOpen, setMenuOpen] = useState(false)
   const [scheme, setScheme] = useScheme()
   const hasChallenges = useLab(({ lessons }) => lessons.some(({ score }) => score !== undefined))
-  const hidesParts = useLab((state) => hiddenPartsOf(state).length > 0)
+  const hidesParts = useLab(hidesAnything)
   const link = useLinkCopy()
   const download = useDownload()
   const otherScheme = scheme === 'dark' ? 'light' : 'dark'
