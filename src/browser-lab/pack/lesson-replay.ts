@@ -21,8 +21,9 @@ export const replayLesson: LessonReplayer = async ({ fragment, file, baseDir }, 
       const { state } = run.player
       const isExact = catchUp === undefined && run.hash === recording.origin?.hash
       const progress = progressOf(state, '')
+      const ended = [...state.blocks.values()].filter(({ status }) => status !== 'skipped' && status !== 'running')
       // In a run that differs, a step may fail only here.
-      const stepsRun = isExact ? [...state.blocks.values()].filter(({ status }) => status !== 'skipped').length : progress.steps
+      const stepsRun = isExact ? ended.length : progress.steps
       return { stepsRun, mayHaveFinished: mayHaveFinished(fragment), progress, unanswered: countUnanswered(state), isExact }
     } finally {
       run.stop()

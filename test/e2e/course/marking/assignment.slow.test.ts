@@ -16,11 +16,11 @@ const EXERCISE = keyText(fence('lab todo it', '> put a 1') + fence('lab check it
 const QUESTION = fence('predict', 'What does the read find?', '- [ ] nothing', '- [x] 1', 'because: It was written.')
 const LESSON = keyText(fence('lab', '> put a 1') + QUESTION + fence('lab', '> get a', '1'), 'title: A lesson')
 
-/** Plays the lesson with these answers, and stops at its end or at the first question without one. */
-function linkOfPlay(answers: (number | 'pass' | 'advance')[]): Promise<string> {
-  return withRun({ lesson: join(papers({ 'read.md': LESSON }), 'read.md') }, async (run) => {
+/** Plays the lesson with these answers, and stops at its end, at a task, or at the first question without one. */
+function linkOfPlay(answers: (number | 'pass' | 'advance')[], lesson = LESSON): Promise<string> {
+  return withRun({ lesson: join(papers({ 'read.md': lesson }), 'read.md') }, async (run) => {
     for (let phase = run.player?.state.phase.kind; phase !== 'done'; phase = run.player?.state.phase.kind) {
-      if (phase === 'asking' && answers.length === 0) break
+      if (phase === 'turn' || (phase === 'asking' && answers.length === 0)) break
       const answer = phase === 'asking' ? answers.shift() : undefined
       if (answer !== undefined) run.press(typeof answer === 'number' ? { type: 'choose', index: answer } : { type: answer })
       if (phase === 'ready') run.press({ type: 'advance' })
@@ -83,6 +83,13 @@ it("records a lesson's first answers, and gives no mark for a link that it canno
     'older,,',
   ])
   expect(code).toBe(3)
+})
+
+it('gives no point for a run that waits at a task of the last step', async () => {
+  const lesson = keyText(fence('lab', '> put a 1', '> # you: Read it.', '> get a'), 'title: A lesson')
+  const dir = papers({ 'read.md': lesson, 'ada.txt': await linkOfPlay([], lesson) })
+  const { out } = await runBuilt('mark ada.txt --key read.md --csv -'.split(' '), '', dir)
+  expect(csvParse(out).map(({ points }) => points)).toEqual(['0'])
 })
 
 it('finds the marks of an earlier release for a student who is now named after a folder', async () => {
