@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { ciSliceOf } from '../../../util/ci-slice.ts'
 import { messageOf } from '../../../util/error-message.ts'
 import { plural } from '../../../util/plural.ts'
+import { parseGameLine } from '../../challenges/game-lines.ts'
 import type { AnswerKey } from '../answer-key.ts'
 import type { AssignmentKey } from '../assignment-keys.ts'
 import { wordsOf } from '../hand-in-words.ts'
@@ -59,7 +60,7 @@ export function attackMarker(
       const submitted = readGames(submission, key, names, page)
       const result = await play(submitted.games, join(folder, submission.work))
       const rows = rounds.map((round): MarkRow => {
-        const row = rowOf(key, submission, round, judge(round, result[round], submitted))
+        const row = rowOf(key, submission, round, judge(round, result, submitted))
         return challenge.repair === null ? row : withTries(row, result)
       })
       const notes = rounds.flatMap((round) => (result[round].passed === true ? result[round].text : []))
@@ -80,8 +81,13 @@ function bothRounds(result: RoundResult): ReplayResult {
   return { attack: result, repair: result, firstRepair: result, tries: 0 }
 }
 
-function judge(round: Round, replayed: RoundResult, { games, doubt, rejected }: SubmittedGames): RoundResult {
+function judge(round: Round, result: ReplayResult, submitted: SubmittedGames): RoundResult {
+  const { games, rejected, otherVersion } = submitted
+  const replayed = result[round]
   if (replayed.passed !== false) return replayed
+  // No version gives points for a repair that the student has not tried.
+  const hasRepair = games.some(({ lines }) => lines.some((line) => parseGameLine(line)?.kind === 'repair'))
+  const doubt = submitted.doubt ?? (result.attack.passed === true && !hasRepair ? undefined : otherVersion)
   const text = rejected.get(round) ?? replayed.text
   if (doubt === undefined) return { passed: false, text }
   return { passed: null, text: games.length === 0 ? doubt : `${doubt}; ${text}` }

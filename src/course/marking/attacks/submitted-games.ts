@@ -25,6 +25,8 @@ export interface SubmittedGames {
   readonly games: SubmittedGame[]
   /** Why a round that fails here gets no mark instead of 0. */
   doubt?: string | undefined
+  /** Set if another version made a link. A move or a repair that fails here may have passed there. */
+  otherVersion?: string
   /** Why a todo block cannot be played, by its name. */
   readonly rejected: Map<string, string>
 }
@@ -57,7 +59,7 @@ function addLink(found: SubmittedGames, fragment: string, page: PageLinks): bool
     // A link in a handout stands for its empty blocks.
     found.rejected.clear()
     if (new URLSearchParams(fragment).has('finished')) found.doubt ??= 'the student has a better run. Ask for the link from "Hand in"'
-    if (run.build !== page.build) found.doubt ??= `the link was made by version ${run.build}, and this is ${page.build}`
+    if (run.build !== page.build) found.otherVersion ??= `the link was made by version ${run.build}, and this is ${page.build}`
   } catch (error) {
     found.doubt = messageOf(error)
   }

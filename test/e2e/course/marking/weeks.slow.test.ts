@@ -44,7 +44,9 @@ describe('labs without a key in this run', () => {
   test('are not in the file for a platform', async () => {
     const { mark, read } = week('second-week')
     const { warnings } = await mark('--key one-key --totals-for canvas')
-    expect(csvParse(read('totals.csv')).find(({ ID }) => ID === '7007')?.Splitbrain).toBe('3')
+    // Both links are from 0.7.0. The first has no repair, which earns nothing in any version.
+    const grades = Object.fromEntries(csvParse(read('totals.csv')).map(({ ID, Splitbrain }) => [ID, Splitbrain]))
+    expect(grades).toEqual({ 7001: '2', 7007: '3' })
     expect(naming(warnings, 'hatch', 'vault')).toHaveLength(1)
   })
 
