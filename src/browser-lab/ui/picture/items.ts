@@ -13,8 +13,12 @@ export interface ItemLook {
   readonly isBold?: boolean
 }
 
-interface ItemRows {
-  readonly rows: readonly (readonly ItemLook[])[]
+export interface SizedItem extends ItemLook {
+  readonly width: number
+}
+
+export interface ItemRows<Item = SizedItem> {
+  readonly rows: readonly (readonly Item[])[]
   readonly isCut: boolean
 }
 
@@ -32,6 +36,11 @@ export function widthOfItems(row: readonly ItemLook[], px: number): number {
 
 /** Wraps the items into rows of this width. The last place counts those that do not fit. */
 export function itemRows(items: readonly PictureItem[], width: number, maxRows: number, px: number): ItemRows {
+  const { rows, isCut } = wrapped(items, width, maxRows, px)
+  return { rows: rows.map((row) => row.map((look) => ({ ...look, width: widthOfItems([look], px) }))), isCut }
+}
+
+function wrapped(items: readonly PictureItem[], width: number, maxRows: number, px: number): ItemRows<ItemLook> {
   const shortened = (look: ItemLook, room: number): ItemLook => ({
     ...look,
     text: fittingText([look.text], room - ITEM_MARGIN_EM * px, { px, isBold: look.isBold ?? false }),

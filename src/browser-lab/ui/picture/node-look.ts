@@ -34,8 +34,18 @@ export function nodeHue(id: string): string {
   return hueClass(Number(id.slice(1)) - 1)
 }
 
-export function termOf({ facts }: NodeScene, { leaderLabels }: PictureScene): number | null {
-  const term = Number.parseInt(facts.find(({ name }) => name === leaderLabels.term)?.value ?? '', 10)
+/** A group of one has nobody to lead. If the picture also replaces its member's role with a label, that has no crown and no term. */
+function hasNoRole(id: string, scene: PictureScene): boolean {
+  return scene.picture?.nodes?.[id]?.label !== undefined && groupsOf(scene).some(({ members }) => members.length === 1 && members[0] === id)
+}
+
+export function weightOf({ id, weight }: NodeScene, scene: PictureScene): NodeScene['weight'] {
+  return hasNoRole(id, scene) ? 'plain' : weight
+}
+
+export function termOf({ id, facts }: NodeScene, scene: PictureScene): number | null {
+  if (hasNoRole(id, scene)) return null
+  const term = Number.parseInt(facts.find(({ name }) => name === scene.leaderLabels.term)?.value ?? '', 10)
   return Number.isNaN(term) ? null : term
 }
 

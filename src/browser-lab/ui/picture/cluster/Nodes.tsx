@@ -10,7 +10,7 @@ import { coordinates, type Disc, type Point } from '../geometry.ts'
 import { LOAD, type Seat, type Seating } from '../layout/seats.ts'
 import type { Subject } from '../menus/menus.ts'
 import { letteredSides, sideLetter, sideName } from '../network.ts'
-import { accessibleName, hueOf, isStaleLeader, STATE_WORDS, shownRoleOf, termOf } from '../node-look.ts'
+import { accessibleName, hueOf, isStaleLeader, STATE_WORDS, shownRoleOf, termOf, weightOf } from '../node-look.ts'
 
 /** The radius of a node's drawing in its own coordinates. */
 const UNIT = 30
@@ -34,14 +34,14 @@ export function Nodes({ scene, seating, chosen, named, open }: NodesProps): JSX.
   return (
     <g>
       {scene.nodes.map((node) => {
-        const { id, role, state, weight } = node
+        const { id, role, state } = node
         const seat = seating.processes.get(id)
         if (seat === undefined) return null
         const side = sideOf(id)
         // On a ring the captions are outside, so the badge of a side faces inwards.
         const badgeX = seating.ring !== undefined && seat.x < seating.centre.x ? UNIT : -UNIT
         const attributes = {
-          class: `node ${hueOf(node, scene)} ${weight}${isStaleLeader(node, scene) ? ' stale' : ''}`,
+          class: `node ${hueOf(node, scene)} ${weightOf(node, scene)}${isStaleLeader(node, scene) ? ' stale' : ''}`,
           'data-node': id,
           'data-named': named.includes(id) || (state === 'live' && named.includes(shownRoleOf(node, scene) ?? '')),
           'data-role': role ?? '',
@@ -122,7 +122,7 @@ interface FaceProps {
 }
 
 function Face({ node, scene, seat, side, badgeX, isChosen }: FaceProps): JSX.Element {
-  const { id, state, weight, disk, clock } = node
+  const { id, state, disk, clock } = node
   const term = state === 'dead' ? null : termOf(node, scene)
   const style = scene.picture?.nodes?.[id]?.style
   const word = scene.leaderLabels.term
@@ -141,7 +141,7 @@ function Face({ node, scene, seat, side, badgeX, isChosen }: FaceProps): JSX.Ele
           {hasWord ? `${word} ${term}` : `${word.charAt(0)}${term}`}
         </text>
       )}
-      {state === 'live' && (weight === 'lead' || style === 'strong') && (
+      {state === 'live' && (weightOf(node, scene) === 'lead' || style === 'strong') && (
         <path class="crown" d="M-11-24L-14-37L-6.5-32L0-40L6.5-32L14-37L11-24Z" />
       )}
       {state !== 'dead' && (style === 'bad' || style === 'warn') && (

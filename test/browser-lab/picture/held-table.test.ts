@@ -1,0 +1,32 @@
+/** Tests the layout of the items of a process as a table. */
+import fc from 'fast-check'
+import { expect, it } from 'vitest'
+import { isTable, tableRows } from '../../../src/browser-lab/ui/picture/labels/held-table.ts'
+
+const itemsOf = (rows: string[][]) => rows.flatMap((row) => row.map((text) => ({ text, size: 1 / row.length })))
+const PEOPLE = itemsOf(['id name country', '1 Maribel USA', '2 Bo Israel'].map((line) => line.split(' ')))
+const textsAt = (width: number, maxRows: number) => tableRows(PEOPLE, width, maxRows, 11).rows.map((row) => row.map(({ text }) => text))
+
+it('is a table only if every item has a size', () => {
+  expect([PEOPLE, [], ['a'], [...PEOPLE, { text: 'a' }]].map(isTable)).toEqual([true, false, false, false])
+})
+
+it('counts the columns and the rows that do not fit', () => {
+  expect(textsAt(300, 3).at(-1)).toEqual(['2', 'Bo', 'Israel'])
+  expect(textsAt(100, 3)[0]).toEqual(['id', 'name', '+1'])
+  expect(textsAt(300, 2)).toEqual([['id', 'name', 'country'], ['+2 rows']])
+})
+
+it('lines up the columns within the place', () => {
+  const rowOf = (length: number) => fc.array(fc.string({ minLength: 1, maxLength: 14 }), { minLength: length, maxLength: length })
+  const tables = fc.integer({ min: 2, max: 12 }).chain((length) => fc.array(rowOf(length), { minLength: 1, maxLength: 9 }))
+  fc.assert(
+    fc.property(tables, fc.integer({ min: 60, max: 500 }), fc.integer({ min: 0, max: 9 }), (table, width, maxRows) => {
+      const { rows } = tableRows(itemsOf(table), width, maxRows, 11)
+      const widths = rows.map((row) => row.map((cell) => cell.width))
+      expect(rows.length).toBe(Math.min(maxRows, table.length))
+      expect(widths.filter((row) => row.reduce((sum, one) => sum + one) > width + 0.01)).toEqual([])
+      expect(new Set(widths.filter(({ length }) => length > 1).map(String)).size).toBeLessThanOrEqual(1)
+    }),
+  )
+})
