@@ -12,6 +12,7 @@ import { councilHeartbeats, unwrapCouncil } from '../shared/controller/council-d
 import { ReplicatedController } from '../shared/controller/replicated-controller.ts'
 import { SingleController } from '../shared/controller/single-controller.ts'
 import { MESSAGE_LABELS } from '../shared/message-labels.ts'
+import { panelSetting } from '../shared/panel-setting.ts'
 import { bugs } from './bugs.ts'
 import { shardedChaos } from './chaos.ts'
 import { clusterCommands, commands } from './commands.ts'
@@ -30,6 +31,7 @@ import { situations } from './situations.ts'
 import { dataCommands } from './tables/commands.ts'
 import { tableOfKey } from './tables/reserved-keys.ts'
 import { validateTableSettings } from './tables/schema/catalog.ts'
+import { queryForRows } from './tables/view/table-shares.ts'
 import { TransactionClient } from './transactions/client/transaction-client.ts'
 import { GroupServer } from './transactions/server/group-server.ts'
 import { isSingleCoordinatorStatus, SingleCoordinator } from './transactions/server/single-coordinator.ts'
@@ -51,7 +53,7 @@ const RAFT_NODE_SUBJECTS = raftSubjects.filter(({ args }) => args === 'node')
 
 export const sharded: MachineMode = {
   name: 'sharded',
-  settings,
+  settings: [...settings, panelSetting('tables')],
   presets: raft.presets,
   bugs,
   situations: [...Object.values(situations), ...Object.values(transactionSituations), ...RAFT_SITUATIONS],
@@ -128,7 +130,7 @@ export const sharded: MachineMode = {
     routineMessages: ['heartbeat', 'heartbeat-reply', 'txn-heartbeat', councilHeartbeats],
     readableMessage: (message) => readableRaftMessage(unwrapCouncil(message)),
     describeContents,
-    picture: { draw: shardedPicture },
+    picture: { draw: shardedPicture, queryFor: queryForRows },
     statusRow: shardedStatusRow,
     shardLayout: shardOverviewOf,
     createView: () => drawTransactions,

@@ -16,7 +16,7 @@ import { listedRowsOf } from './listed-rows.ts'
 import { parseShardOptions } from './settings.ts'
 import { isDirectoryPlacement, shardNumberInKey } from './shard-map/placement.ts'
 import { EMPTY_SHARD_MAP, groupOf, groupsOf, type ShardMap } from './shard-map/shard-map.ts'
-import { tablePicture } from './tables/table-panels.ts'
+import { tablePicture } from './tables/view/picture.ts'
 import { SINGLE_COORDINATOR } from './transactions/settings.ts'
 import { activityOf } from './transactions/view/activity.ts'
 import { countsByGroup } from './transactions/view/group-counts.ts'
@@ -55,7 +55,10 @@ export function shardedPicture(source: PictureSource): Picture {
   const [shard, to] = moves[0] ?? []
   const from = map.parts.find(({ id }) => id === shard)?.group
   const move: PictureArrow | null = from && to ? { from, to, label: shard, style: 'strong' } : null
-  const serverOfShard = (wanted: string): NodeView | undefined => viewOf(map.parts.find(({ id }) => id === wanted)?.group ?? '')
+  const hasLocks = sites.some(({ holders }) => holders.length > 0)
+  const mayShowTable = settings.panel === 'tables' || (!hasLocks && move === null)
+  const servers = new Map([...groups.keys()].map((group) => [group, processOf(group)]))
+  const table = mayShowTable ? tablePicture(source, map, servers) : null
   const leaderless = counts.find(({ hasLeader }) => !hasLeader)?.group
   return {
     caption: move === null ? (transactions?.caption ?? mapCaption(map, leaderless)) : `Shard ${shard} is moving to ${to}.`,
@@ -64,11 +67,14 @@ export function shardedPicture(source: PictureSource): Picture {
     arrows: (move === null ? (transactions?.arrows ?? []) : [move])
       .filter((arrow) => arrow.from !== arrow.to)
       .map((arrow) => ({ ...arrow, from: processOf(arrow.from), to: processOf(arrow.to) })),
-    nodes: Object.fromEntries(
-      ids.map((id) => [id, { ...serverNode(groupOf(id, replicas), map), ...(transactions && heldValues(viewsById.get(id))) }]),
-    ),
     panels: transactions === null ? [...keySpace, shards] : [...(transactions.panels ?? []), ...(move === null ? [] : [shards])],
-    ...(!sites.some(({ holders }) => holders.length > 0) && move === null && tablePicture(source, options.placement, serverOfShard)),
+    ...table,
+    nodes: Object.fromEntries(
+      ids.map((id) => [
+        id,
+        { ...serverNode(groupOf(id, replicas), map), ...(transactions && heldValues(viewsById.get(id))), ...table?.nodes?.[id] },
+      ]),
+    ),
   }
 }
 

@@ -20,6 +20,11 @@ export function tableNames(settings: Settings): readonly string[] {
   return [...BUILT_IN_TABLE_NAMES, ...userTablesIn(settings).map(({ name }) => name)]
 }
 
+/** Returns the first table that the settings define, or else the first built-in one. */
+export function firstTableName(settings: Settings): string {
+  return userTablesIn(settings)[0]?.name ?? BUILT_IN_TABLE_NAMES[0] ?? ''
+}
+
 export function findDefinition(name: string, settings: Settings): TableDefinition | null {
   return BUILT_IN_TABLE_NAMES.includes(name)
     ? builtInTable(name, fragmentationSettingOf(name, settings))

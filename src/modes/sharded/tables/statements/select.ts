@@ -141,7 +141,7 @@ function rowsInReply({ outcome, value = null }: StatementResult, key: string | n
   return new Map(columns === null ? [] : [[key, decodeColumns(columns)]])
 }
 
-export function fragmentsAskedBy(table: FragmentedTable, query: SelectQuery, bug: string | undefined): readonly TableFragment[] {
+function fragmentsAskedBy(table: FragmentedTable, query: SelectQuery, bug: string | undefined): readonly TableFragment[] {
   const needed = fragmentsToRead(table, query)
   return bug === 'range-asks-one' && query.ranges.length > 0 ? needed.slice(0, 1) : needed
 }
