@@ -18,19 +18,27 @@ const SUBJECTS = [
   ['primary/nap-longer-than-the-lease', 6, /n1: ran out\s*$/],
   ['clients/retries-once', 6, /(c1\s+#2\s+101.*){3}/s],
   ['spark/lost-partition', 3, /(input \d\s*cached at n\d.*){4}/s],
-  ['sharded/table-who-is-asked', 3, /n1: not asked.*101.*104.*n2: asked.*102.*103/s],
 ] as const
 
 describeInChromium('the subject of a lesson', (visit) => {
   let url: string
   beforeAll(async () => {
-    url = await writePage(SUBJECTS.map(([lesson]) => lesson))
+    url = await writePage([...SUBJECTS.map(([lesson]) => lesson), 'sharded/table-dead-server'])
   })
   const at = (fragment, look) => visit(`${url}#${fragment}`, look, CALM)
 
   it.each(SUBJECTS)('is drawn in %s', { timeout: TEST_MS }, (lesson, card, shown) =>
     at(`lesson=${lesson}&card=${card}`, async (page) => {
       await expect.poll(async () => (await page.locator('.panel').allInnerTexts()).join(), POLL).toMatch(shown)
+    }),
+  )
+
+  it('lies on the servers in sharded/table-dead-server', { timeout: TEST_MS }, () =>
+    at('lesson=sharded/table-dead-server&card=2', async (page) => {
+      await shows(page, '.arrow.bad[data-arrow="c0 n2"]')
+      await expect.poll(() => page.locator('[data-caption=n2] .item.tentative').allTextContents(), POLL).toContain('Tala')
+      await expect.poll(() => page.locator('[data-caption=n1] .item.coloured').allTextContents(), POLL).toContain('Remi')
+      expect(await page.locator('.cluster :is(.crown, .term, [data-node=v0])').count()).toBe(0)
     }),
   )
 
