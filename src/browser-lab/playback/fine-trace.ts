@@ -97,7 +97,7 @@ export class FineTrace implements RunObserver {
     const sent = messages.find(({ isRoutine }) => !isRoutine) ?? messages.find(({ isProbe }) => !isProbe)
     this.#credit--
     if (sent === undefined) return
-    if (!sent.isRoutine) this.#recording.drawing.onMessage(nowMs + delayMs)
+    if (!sent.isRoutine) this.#recording.drawing.onMessage(lab.scene, nowMs, delayMs)
     this.#add(datagram.from, sent)
   }
 

@@ -3,7 +3,7 @@ import { type CheckedPicture, checkedPicture } from '../../events/picture-check.
 import type { Scene } from '../../events/scene/scene.ts'
 import type { Run } from '../../lab/run/run.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
-import type { PicturedProcess } from '../../protocol/mode-picture.ts'
+import type { PicturedProcess, PictureSource } from '../../protocol/mode-picture.ts'
 import type { ObservedNode } from '../../runtime/process/run-observer.ts'
 
 /** After a message that is not routine has arrived, each turn within this time redraws the picture. It covers a write to the disk. */
@@ -22,13 +22,16 @@ export class TracedPicture {
   #busyUntilMs = 0
   #drawnMs = 0
   #drawnStates = ''
+  #drawnRequest: PictureSource['request']
 
   constructor(cluster: Run) {
     this.#cluster = cluster
   }
 
-  onMessage(arrivalMs: number): void {
-    this.#busyUntilMs = Math.max(this.#busyUntilMs, arrivalMs + EFFECT_MS)
+  /** A picture may depend on the latest request, which no node knows of while its first message is on the way. */
+  onMessage(scene: Scene, nowMs: number, delayMs: number): void {
+    this.#busyUntilMs = Math.max(this.#busyUntilMs, nowMs + delayMs + EFFECT_MS)
+    if (this.#cluster.sceneTracker.pictureSource?.request !== this.#drawnRequest) this.#redraw(scene, nowMs)
   }
 
   onTurn(id: EndpointId, node: ObservedNode, scene: Scene, nowMs: number): void {
@@ -57,6 +60,7 @@ export class TracedPicture {
     }
     this.#changed.clear()
     this.#drawnMs = nowMs
+    this.#drawnRequest = source.request
     const processes = source.processes.map((sampled): PicturedProcess => {
       const state = nodes.find(({ id }) => id === sampled.id)?.state ?? sampled.state
       const isUp = state === 'live' || state === 'asleep'

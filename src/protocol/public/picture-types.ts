@@ -13,7 +13,7 @@ export type PictureItem =
       readonly tentative?: boolean | undefined
       /** Items with the same number have the same colour, such as the replicas of one chunk. There are eight colours. */
       readonly colour?: number | undefined
-      /** Makes its row a bar, whose items share the panel's width in proportion to their sizes. */
+      /** Makes its row a bar, whose items share the panel's width in proportion to their sizes. See also `holds`. */
       readonly size?: number | undefined
     }
 
@@ -35,7 +35,10 @@ export interface PictureNode {
   readonly label?: string | undefined
   /** `strong` draws a crown. `bad` and `warn` draw a warning sign. */
   readonly style?: Span['style'] | undefined
-  /** The items that do not fit are counted, so put the important ones first. */
+  /**
+   * The items that do not fit are counted, so put the important ones first. If all have a `size`, they form a table, whose row ends when
+   * its sizes add up to 1.
+   */
   readonly holds?: readonly PictureItem[] | undefined
   /** Lines for the prompt, by their labels in the process's menu. */
   readonly commands?: Readonly<Record<string, string>> | undefined

@@ -33,7 +33,7 @@ function shownOf(scene) {
   ]
 }
 
-function watch(lesson: string) {
+function watch(lesson: string, onScene = (_scene) => {}) {
   return withRun({ lesson }, async (run) => {
     const [playhead, clock, cards] = [new Playhead(run), new LessonClock(run), cardsOf(run.player.state)]
     const seen = { frames: 0, broken: new Set<string>(), mistakes: new Set<string>() }
@@ -50,6 +50,7 @@ function watch(lesson: string) {
         const { scene } = playhead.nextMoment()
         if (scene === undefined) continue
         seen.frames++
+        onScene(scene)
         for (const text of brokenValues(shownOf(scene))) seen.broken.add(text)
         if (scene.picture?.mistake !== undefined) seen.mistakes.add(scene.picture.mistake)
       }
@@ -76,6 +77,16 @@ it.each(DIRECTED_LESSONS)('%s has no null, undefined or NaN in any frame', { tim
   const { frames, ...seen } = await watch(lesson)
   expect(seen).toEqual({ broken: [], mistakes: [], lastCard: 'end' })
   expect(frames).toBeGreaterThan(20)
+})
+
+it('points at a server as soon as a query is on its way there', { timeout: TEST_MS }, async () => {
+  const ways = []
+  await watch('sharded/table-range-or-hash', ({ slowMotion, picture, requests }) => {
+    const sent = slowMotion?.messages.at(-1)
+    const isQuery = requests?.[0]?.f === 'select' && requests[0].answer === null
+    if (isQuery && sent?.from === 'c0' && sent.to !== 'v0') ways.push(picture.arrows.some(({ to }) => to === sent.to))
+  })
+  expect(new Set(ways)).toEqual(new Set([true]))
 })
 
 it('finds such a word in the middle of a step, although the step ends without it', async () => {
