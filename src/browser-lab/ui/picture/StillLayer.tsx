@@ -82,7 +82,7 @@ function Cluster({ scene, frame: { stage }, seating, chosen, named, showsQuorums
       <Backdrop scene={scene} seating={seating} />
       <QuorumOutlines quorums={quorums} seating={seating} />
       <Links scene={scene} seating={seating} room={room} open={open} />
-      <Arrows arrows={scene.picture?.arrows ?? []} seating={seating} room={room} />
+      <Arrows scene={scene} seating={seating} room={room} />
       <RingMarks seating={seating} room={room} />
       <Nodes scene={scene} seating={seating} chosen={chosen} named={named} open={open} />
       <Captions captions={captions} em={seating.em} />
