@@ -52,14 +52,17 @@ it('warns of a show: comment that names no part of the page', async () => {
   expect(notes).toEqual([expect.stringMatching(/wrong\.md:9: .*"time-bar"/)])
 })
 
-it('warns of an only: comment with a word that is no id, and of an at: comment that names no earlier step', async () => {
-  const later = '\nThen.\n```lab\n> kill n2\n```\n'
+it('warns of a misspelt comment, of an only: word that is no id or variable, and of an at: that names no earlier step', async () => {
+  const later = '\nThen.\n```lab\n> let first = leader\n> kill n2\n```\n'
   const directed = (comment: string): string => `${PLAIN}\nLook. <!-- ${comment} -->\n\n## Later${later}`
   const { notes } = await pack({
     'ids.md': directed('only: n1, c0 $first'),
     'earlier.md': directed('at: put'),
+    'note.md': directed('todo: more'),
+    'panel.md': directed('panel: none'),
     'role.md': directed('only: leader'),
     'too-early.md': directed('at: kill n2'),
+    'variable.md': directed('only: $frist'),
   })
-  expect(notes).toEqual([expect.stringMatching(/role\.md:9: .*"leader"/), expect.stringMatching(/too-early\.md:9: .*"kill n2"/)])
+  expect(notes.map((note) => /([\w-]+)\.md:9: /.exec(note)?.[1])).toEqual(['panel', 'role', 'too-early', 'variable'])
 })

@@ -25,5 +25,5 @@ export function warningsOfEqualWords(lab: string, submissions: readonly (WithWor
   const uses = submissions.flatMap(({ student, words = [] }) => words.map((word) => ({ student, word })))
   const groups = [...groupBy(uses, ({ word }) => word).values()].map((group) => [...new Set(group.map(({ student }) => student))])
   const lists = new Set(groups.filter((students) => students.length > 1).map((students) => students.join(', ')))
-  return [...lists].map((list) => `these students have handed in the same run of ${lab}, and each has its points: ${list}`)
+  return [...lists].map((list) => `these students have handed in the same run of ${lab}, which changes no points: ${list}`)
 }

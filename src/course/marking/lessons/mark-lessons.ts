@@ -128,7 +128,8 @@ function outcomeOf(played: PlayedLesson, earlier: EarlierRun | null): Outcome {
   if (isExact && mayHaveFinished)
     return undecided(`the student may have finished before copying this link. Ask for the one from "Hand in"; here, ${reached}`)
   if (isExact) return { isFinished: false, text: `not finished: ${reached}`, prediction: predictionOf(right, asked) }
-  return undecided(`the link was made by another version, or with another text of this lesson; here, ${reached}`)
+  const advice = 'Mark it with the text that the student played, or enter the points'
+  return undecided(`the link was made by another version, or with another text of this lesson; here, ${reached}. ${advice}`)
 }
 
 function rowOf({ student, work }: StudentFile & Fingerprinted, { isFinished, text, prediction }: Outcome): MarkRow {
