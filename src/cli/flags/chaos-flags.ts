@@ -47,6 +47,23 @@ export const ROUND_FLAGS = [
   'shortLabs',
 ] as const
 
+/** The headings of the help, each with its flags. */
+const HELP_GROUPS: Readonly<Record<string, readonly string[]>> = {
+  'The system:': ['mode', 'nodes', 'set', 'bin'],
+  'How long to look:': ['rounds', 'for', 'search', 'shortLabs', 'keepGoing', 'seed'],
+  'The faults of a round:': ['faults', 'survives', 'length', 'failoverTime', 'extraFault', 'actions'],
+  'The load and the checks of a round:': ['rate', 'clients', 'keys', 'check', 'strict'],
+  'The computer:': ['simulated', 'timing', 'jobs', 'shard', 'patience', 'realTime'],
+  'The results:': ['minimise', 'minimiseTime', 'reporter', 'json', 'junit', 'report', 'folder'],
+}
+
+const EXAMPLES = `
+Examples:
+  splitbrain chaos --mode ./mine.ts
+      search your protocol in the simulator, and then run rounds
+  splitbrain chaos --mode ./nats.yaml --for 20m --minimise
+      break a real server for 20 minutes, and shrink what fails`
+
 const MAX_ROUNDS = 1000
 const MAX_SHORT_LABS = 10_000
 const HUNT_MS = { min: 1_000, max: 24 * 3_600_000 }
@@ -128,6 +145,9 @@ export function addChaosFlags(command: Command): void {
   const run = new Command()
   addRunFlags(run)
   for (const option of run.options) if (OF_RUN.some((name) => name === option.attributeName())) command.addOption(option)
+  for (const [heading, names] of Object.entries(HELP_GROUPS))
+    for (const option of command.options) if (names.includes(option.attributeName())) option.helpGroup(heading)
+  command.addHelpText('after', EXAMPLES)
 }
 
 /** The flag may be repeated, and `earlier` are the kinds so far. */

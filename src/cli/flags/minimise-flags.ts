@@ -15,6 +15,6 @@ export function minimiseTimeOption(): Option {
 }
 
 export function addMinimiseFlags(command: Command): void {
-  command.option('--minimise', 'shrink the first failure to a short lab that breaks the same check')
+  command.option('--minimise', 'shrink the first failure to a short lab that breaks the same check; chaos shrinks each distinct one')
   command.addOption(minimiseTimeOption().implies({ minimise: true }))
 }
