@@ -87,7 +87,7 @@ test('--failover-time gives any system a long partition and a long pause of its 
 describe('--for', LONG, () => {
   const SHORT = '--simulated --nodes 1 --faults sleep --length 2s --rate 20/s --clients 1 --seed 1 --jobs 2'
 
-  test('keeps only the latest passes, and counts the others', { tags: 'deep' }, async () => {
+  test('keeps only the latest passes, and counts the others', async () => {
     const { code, err, dir, result } = await chaos(`${SHORT} --for 1h --rounds 26 --report out`)
     const seeds = result.suites.map(({ seed }) => Number(seed))
     expect([code, result.omitted.passed, seeds.at(0), seeds.at(-1), result.searches], err).toEqual([0, 6, 7, 26, undefined])

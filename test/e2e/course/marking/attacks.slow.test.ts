@@ -120,7 +120,7 @@ it("gives nothing for a repair that stops only the student's attack", async () =
   expect(of('ada')[1].failed).toContain('known attack')
 })
 
-it('judges one repair, alike in a link and a saved lab, and counts the tries', { tags: 'deep' }, async () => {
+it('judges one repair, alike in a link and a saved lab, and counts the tries', async () => {
   const [curious, guesses] = [
     [...SOLVED, 'set r=3'],
     [...WIN, 'set r=3', 'set w=1', 'set r=3', 'set r=2'],
