@@ -61,13 +61,13 @@ function commonParts(files, env) {
   }
 }
 
-/** Runs files with their deep tests, and labs on real processes. Every seed is fixed, since CI runs these parts. */
-function partsOfPaths(paths, label = '') {
+/** Runs files, and labs on real processes. Every seed is fixed, since CI runs these parts. */
+function partsOfPaths(paths, env, label = '') {
   const hasSeed = (path) => /^seed:/m.test(readFileSync(path, 'utf8'))
   const [seeded, unseeded] = [true, false].map((wanted) => paths.filter((path) => isLab(path) && hasSeed(path) === wanted))
   return {
-    unit: () => vitest(`unit${label}`, ofKind('unit', paths), DEEP),
-    e2e: () => vitest(`e2e${label}`, ofKind('e2e', paths), DEEP),
+    unit: () => vitest(`unit${label}`, ofKind('unit', paths), env),
+    e2e: () => vitest(`e2e${label}`, ofKind('e2e', paths), env),
     labs: async () => {
       await labs(`labs${label}`, seeded)
       await labs(`labs${label}`, unseeded, ['--seed', '1'])
@@ -76,7 +76,7 @@ function partsOfPaths(paths, label = '') {
 }
 
 function sliceParts(slice) {
-  return partsOfPaths(pathsOfSlice('.', slice), ` ${slice.index}/${slice.count}`)
+  return partsOfPaths(pathsOfSlice('.', slice), DEEP, ` ${slice.index}/${slice.count}`)
 }
 
 function ciParts() {
@@ -109,7 +109,9 @@ function deepParts() {
 function pathsOfChanges() {
   const since = flags.since ?? baseCommit('.') ?? refuse('--changed needs a Git repository')
   const changed = changedPaths('.', since) ?? refuse(`"${since}" is not a commit. Write it as in --changed --since HEAD~2`)
-  const paths = [...affectedTests('.', changed), ...affectedLabs('.', changed)]
+  const tiers = flags.full ? ['quick', 'slow', 'deep'] : ['quick', 'slow']
+  const paths = [...affectedTests('.', changed, tiers), ...affectedLabs('.', changed)]
+  if (!flags.full) notes.push('deep tests were left out. To run them too, add --full')
   notes.push(
     `changed files since ${flags.since ?? since.slice(0, 9)}: ${changed.length}. Test files and labs that they select: ${paths.length}`,
   )
@@ -121,8 +123,8 @@ const givenSlice = flags.slice === undefined ? undefined : parseSlice(flags.slic
 if (givenSlice === null) refuse(`"${flags.slice}" is not a slice. Write it as in --slice 3/${SLICE_COUNT}`)
 const isSliceOnly = givenSlice !== undefined && !flags.ci
 if (flags.since !== undefined && !flags.changed) refuse('--since belongs to --changed. Use it as in: npm test -- --changed --since HEAD~2')
-if (flags.changed && (flags.ci || flags.full || isSliceOnly))
-  refuse('--changed chooses the tests itself. Leave out --ci, --full and --slice')
+if (flags.changed && (flags.ci || flags.record || isSliceOnly))
+  refuse('--changed chooses the tests itself. Leave out --ci, --record and --slice')
 if (flags.list && !isSliceOnly && !flags.changed) refuse('--list shows what --changed or --slice would run. Add one of those')
 if (flags.list && named.length > 0) refuse('--list shows all parts. Leave out their names')
 if (flags.record && !flags.ci && !flags.full) refuse('--record stores the times of CI or of the deep round. Add --ci or --full')
@@ -133,7 +135,7 @@ if (flags.list) {
 }
 
 function chooseParts() {
-  if (flags.changed) return { ...CHECKS, ...partsOfPaths(pathsOfChanges()) }
+  if (flags.changed) return { ...CHECKS, ...partsOfPaths(pathsOfChanges(), flags.full ? DEEP : {}) }
   if (isSliceOnly) return sliceParts(givenSlice)
   return flags.full ? deepParts() : ciParts()
 }

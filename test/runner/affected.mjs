@@ -8,7 +8,7 @@ const ALL = ''
 
 /**
  * The tests of each folder, as beginnings of paths below `test/` or `test/e2e/`. A folder `src/NAME` also has the tests that begin with
- * NAME, and a mode those that have its name in their path. Any file also has the tests whose text names it.
+ * NAME and the smoke tests, and a mode those that have its name in their path. Any file also has the tests whose text names it.
  */
 export const TESTS_OF = {
   'src/api': ['assert-protocol', 'package', 'earlier-releases'],
@@ -58,6 +58,39 @@ export const TESTS_OF = {
   'vitest.config.ts': [ALL],
 }
 
+/**
+ * The tests of parts of the large folders. The longest row that holds a file takes the place of the rows above. It also has the tests that
+ * begin with its own path, such as `lab/expect`.
+ */
+export const TESTS_OF_PART = {
+  'src/checkers/counters': ['checkers/set-queue', 'checkers/kv-sets', 'checkers/references'],
+  'src/checkers/durability': ['checkers/nothing-lost', 'checkers/write-replay', 'checkers/execution', 'checkers/references'],
+  'src/checkers/history-files': ['checkers/injected', 'cli/check-'],
+  'src/checkers/linearizability': ['checkers/explain', 'checkers/indeterminate', 'checkers/references'],
+  'src/checkers/locks': ['checkers/lock-', 'checkers/execution', 'checkers/references'],
+  'src/checkers/queues': ['checkers/job-queue', 'checkers/set-queue', 'checkers/execution', 'checkers/references'],
+  'src/checkers/sets': ['checkers/set-queue', 'checkers/kv-sets', 'checkers/references'],
+  'src/checkers/transactions': ['checkers/injected', 'checkers/references'],
+  'src/checkers/versions': ['checkers/references'],
+  'src/lab/challenge': ['lab/language/challenge', 'course/challenge', 'course/marking/attacks'],
+  'src/lab/chaos-rounds': ['cli/chaos-rounds', 'cli/chaos-failover-time', 'cli/chaos-timeouts'],
+  'src/lab/chaos-search': ['cli/chaos-search', 'cli/chaos-two-owners'],
+  'src/lab/commands': ['smoke/modes', 'simulated/recover', 'simulated/timed-faults'],
+  'src/lab/commands/action-command': ['drivers/servers/action'],
+  'src/lab/commands/await-step-command': ['drivers/servers/short-labs'],
+  'src/lab/commands/membership': ['lab/commands/membership', 'lab/modes/raft-membership', 'drivers/servers/actions'],
+  'src/lab/commands/stopped-time': ['lab/commands/stopped-time', 'lab/commands/slow-motion'],
+  'src/lab/expect': ['lab/must-fail', 'lab/protocol-rules'],
+  'src/lab/language': ['docs', 'line-mode', 'lab/suites/bundled-labs', 'lab/suites/expected-answers'],
+  'src/lab/maelstrom': ['drivers/maelstrom'],
+  'src/lab/minimise': [],
+  'src/lab/short-labs': ['drivers/servers/short-labs'],
+  'src/lab/why': ['lab/commands/why', 'browser-lab/why'],
+  'src/modes/dynamo': ['lab/modes/dynamo', 'sim/found-seeds', 'availability', 'smoke/modes'],
+  'src/modes/raft': ['lab/modes/raft', 'sim/found-seeds', 'availability', 'smoke/modes'],
+  'src/tui/prompt': ['tui/screen', 'tui/pty', 'terminal'],
+}
+
 const texts = new Map()
 
 function textOf(root, file) {
@@ -87,6 +120,11 @@ function usersOf(root, path, users = new Set()) {
 function matcherOf(root, path) {
   const namesPath = (file) => textOf(root, file).includes(path.replace(/^docs\//, ''))
   if (path.startsWith('test/') && namesPath('vitest.config.ts')) return () => true
+  const part = Object.keys(TESTS_OF_PART).findLast((folder) => isIn(path, folder))
+  if (part !== undefined) {
+    const ofPart = ['layers', part.slice('src/'.length), ...TESTS_OF_PART[part]]
+    return (test) => ofPart.some((beginning) => beginsWith(test, beginning)) || namesPath(test)
+  }
   const beginnings = Object.entries(TESTS_OF).flatMap(([folder, tests]) => (isIn(path, folder) ? tests : []))
   const isListed = (test) => beginnings.some((beginning) => beginsWith(test, beginning)) || namesPath(test)
   if (path.endsWith('.md') && !path.startsWith('test/fixtures/')) return (test) => isListed(test) || beginsWith(test, 'docs')
@@ -102,14 +140,17 @@ function matcherOf(root, path) {
   return (test) => isListed(test) || isOwn(test) || test.startsWith(SMOKE_FOLDER) || test === 'test/layers.test.ts'
 }
 
-/** Returns the changed labs, and those beside a changed program or picture. */
+/** Returns the changed labs, those beside a changed program or picture, and for a changed mode its first lab in the syllabus. */
 export function affectedLabs(root, changed) {
   const isAffectedBy = (lab, path) => (path.endsWith('.md') ? path === lab : dirname(path) === dirname(lab))
-  return labFiles(root).filter((lab) => changed.some((path) => isAffectedBy(lab, path)))
+  const inOrder = textOf(root, 'docs/teaching/syllabus.md').match(/labs\/\S+\.md/g) ?? []
+  const modes = changed.flatMap((path) => /^src\/modes\/([\w-]+)\//.exec(path)?.[1] ?? [])
+  const ofModes = modes.map((mode) => inOrder.find((lab) => textOf(root, lab).includes(`\nmode: ${mode}\n`)))
+  return labFiles(root).filter((lab) => ofModes.includes(lab) || changed.some((path) => isAffectedBy(lab, path)))
 }
 
-/** Returns the quick, slow and deep files that a change of these paths can affect. */
-export function affectedTests(root, changed) {
+/** Returns the files of these tiers that a change of these paths can affect. */
+export function affectedTests(root, changed, tiers = ['quick', 'slow', 'deep']) {
   const matchers = changed.map((path) => matcherOf(root, path))
-  return testFiles(root, ['quick', 'slow', 'deep']).filter((test) => matchers.some((isAffected) => isAffected(test)))
+  return testFiles(root, tiers).filter((test) => matchers.some((isAffected) => isAffected(test)))
 }
