@@ -126,6 +126,8 @@ test('a job that is currently taken or concurrently pushed is not reported missi
 test('an answer without its facts is unknown, and the verdict names the fields', () => {
   const bare: Told = { ...take(5, 'c1', '1.1', 105), facts: { atMs: 5, job: 1 } }
   expect(verdict(push(1, 1), bare)).toMatchObject({ verdict: 'unknown', why: expect.stringContaining('facts.receipt, facts.untilMs') })
+  const { text: _, ...facts } = take(5, 'c1', '1.1', 105).facts
+  expect(verdict(push(1, 1), { ...bare, facts })).toMatchObject({ verdict: 'unknown', why: expect.stringContaining('facts.text') })
 })
 
 test('a queue that was only inspected does not mask the verdict of the other queues', () => {
