@@ -54,7 +54,7 @@ export type * from './prompt-types.ts'
 export type * from './transport-types.ts'
 
 export interface ClientOptions {
-  /** Chooses the node to which the client first sends an operation. Default: the node that answered last. */
+  /** Chooses the node to which the client first sends an operation. Default: the node that the client asked last. */
   route?(op: Op, nodes: readonly Id[]): Id
   /**
    * How the client retries writes. With `at-most-once` (the default), it tries another node only after a `redirect`, and a node that keeps
