@@ -20,8 +20,9 @@ const KINDS = {
 
 const files = ['examples', 'exercises'].flatMap((folder) => readdirSync(folder, { recursive: true }).map((name) => `${folder}/${name}`))
 const isProtocol = (file: string) => /\.[jt]s$/.test(file) && /^export default (p|protocol\b.*)\.define\(/m.test(readFileSync(file, 'utf8'))
-/** The examples of libraries need packages that a checkout lacks. */
-const PROTOCOLS = files.filter((file) => isProtocol(file) && !file.includes('/libraries/')).sort()
+/** The examples of libraries need packages that a checkout may lack, and installed packages are no examples. */
+const needsPackages = (file: string) => file.includes('/libraries/') || file.includes('/node_modules/')
+const PROTOCOLS = files.filter((file) => !needsPackages(file) && isProtocol(file)).sort()
 
 it('finds the example protocols', () => {
   expect(PROTOCOLS).toEqual(expect.arrayContaining(['examples/chain.ts', 'examples/gossip/object-role.ts', 'exercises/raft/solution.ts']))
