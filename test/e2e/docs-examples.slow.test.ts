@@ -6,14 +6,14 @@ import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from
 import { dirname, join } from 'node:path'
 import { execa } from 'execa'
 import { expect, test } from 'vitest'
+import { skipUnlessLinux } from '../platform.ts'
 import { COMMAND, freshFolder, ROOT } from './built-cli-runner.ts'
 
 const TEST_MS = 300_000
 const FENCE = /^(`{3,})(.*)\n([\s\S]*?)^\1$/gm
 const textOf = (page: string): string => readFileSync(join(ROOT, 'docs', page), 'utf8')
-const PAGES = [...readdirSync(join(ROOT, 'docs/reference')).map((name) => `reference/${name}`), 'guides/faults.md'].filter(
-  (page) => readdirSync(join(ROOT, 'docs', dirname(page))).includes(page.split('/')[1]) && /^```console$/m.test(textOf(page)),
-)
+const REFERENCE = readdirSync(join(ROOT, 'docs/reference')).map((name) => `reference/${name}`)
+const PAGES = [...REFERENCE, 'guides/faults.md'].filter((page) => /^```console$/m.test(textOf(page)))
 
 /** Durations and numbers of several digits differ from run to run, and the widths of columns with them. */
 function normalised(line: string): string {
@@ -64,6 +64,7 @@ async function mistakesIn(markdown: string) {
 }
 
 test.each(PAGES)('the examples of %s give the output that it shows', { timeout: TEST_MS }, async (page) => {
+  if (/^```yaml file=/m.test(textOf(page))) skipUnlessLinux('a service has a loopback address for each node')
   expect(await mistakesIn(textOf(page))).toEqual([])
 })
 
