@@ -118,7 +118,8 @@ describe.each([
     const earlier = 'bob,write,1,1,,,5,same,5: 1,w1,1,0.3.0,good'
     writeFileSync(join(dir, 'marks.csv'), `${head}\r\n${earlier}\r\n`)
     const { code, out, err } = await runBuilt(['mark', 'in', '--key', 'key.md', '--csv', 'marks.csv', ...flags], '', dir)
-    expect(err.match(/splitbrain_\w+/g)).toEqual(['splitbrain_version', 'splitbrain_simulated'])
+    // The third warning is for Bob's row, which names no lab and so counts beside this run's key.
+    expect(err.match(/splitbrain_\w+/g)).toEqual(['splitbrain_version', 'splitbrain_simulated', 'splitbrain_lab'])
     expect([code, out]).toEqual([0, expect.stringContaining('simulated')])
     const table = read(dir, 'marks.csv')
     expect(table.split('\r\n').slice(0, 2)).toEqual([
