@@ -1,5 +1,5 @@
 /** Generates the reference of the prompt's commands from the table that drives `help`. */
-import { COMMAND_GROUPS, type CommandSpec } from '../../src/lab/language/commands/command-spec.ts'
+import { COMMAND_GROUPS, type CommandSpec, type OptionSpec } from '../../src/lab/language/commands/command-spec.ts'
 import { commandsOf } from '../../src/lab/language/commands/command-table.ts'
 import type { Mode } from '../../src/protocol/mode.ts'
 import { capitalised, code, list, paragraphs, sentence, text } from './markdown.ts'
@@ -19,8 +19,11 @@ export function commandsReference(modes: readonly Mode[], paperModes: readonly M
     ([, users]) => new Set(users.map(({ spec }) => spec.name)).size >= MIN_COMMANDS_OF_SHARED_OPTION,
   )
   const shared = new Set(sharedOptions.map(([option]) => option))
-  const sharedRows = sharedOptions.map(([option, users]) => `${option}${modeNote(users, entries)}`)
-  const ofService = commandsOf(service).flatMap((spec) => (spec.group === 'members' ? { mode: service.name, spec } : []))
+  const sharedRows = sharedOptions.map(([option, users]) => sharedRow(option, users, entries))
+  // The terms of `act` only list the actions of one service file.
+  const ofService = commandsOf(service)
+    .filter(({ group }) => group === 'members')
+    .map(({ terms: _, ...spec }): Entry => ({ mode: service.name, spec }))
   const commands = [...groupBy([...entries, ...ofService], ({ spec }) => [spec.name])]
   const groups = COMMAND_GROUPS.flatMap((group) => [
     `## ${capitalised(group)}`,
@@ -33,15 +36,20 @@ export function commandsReference(modes: readonly Mode[], paperModes: readonly M
   return paragraphs(['## Shared options', list(sharedRows), ...groups, '## Systems from the papers', list(ownCommands)])
 }
 
+function sharedRow(option: string, users: readonly Entry[], all: readonly Entry[]): string {
+  const commands = new Set(users.map(({ spec }) => code(spec.name)))
+  return `${option}${modeNote(users, all)}. It is an option of ${[...commands].join(', ')}`
+}
+
 /** A command has one paragraph for each of its meanings, since modes may give one name to different things. */
 function section(name: string, own: readonly Entry[], all: readonly Entry[], shared: ReadonlySet<string>): string {
   const meanings = [...groupBy(own, ({ spec }) => [spec.help])].flatMap(([help, entries]) => {
-    const options = [...optionsOf(entries)]
+    const words = [...termsOf(entries), ...optionsOf(entries)].filter(([word]) => !shared.has(word))
     const further = [...groupBy(entries, ({ spec }) => (spec.also === undefined ? [] : [spec.also]))]
     return [
       `${formsOf(entries).map(code).join(', ')}${modeNote(entries, all)}: ${text(help)}${help.endsWith('?') ? '' : '.'}`,
       ...further.map(([also, users]) => sentence(`also${modeNote(users, entries)}: ${also}`)),
-      list(options.filter(([option]) => !shared.has(option)).map(([option, users]) => `${option}${modeNote(users, entries)}`)),
+      list(words.map(([word, users]) => `${word}${modeNote(users, entries)}`)),
     ]
   })
   return paragraphs([`### ${name}`, ...meanings])
@@ -56,8 +64,17 @@ function formsOf(entries: readonly Entry[]): string[] {
   return forms
 }
 
+/** The keywords and placeholders of a command's forms, with their meanings. */
+function termsOf(entries: readonly Entry[]): Map<string, Entry[]> {
+  return groupBy(entries, ({ spec }) => Object.entries(spec.terms ?? {}).map(([term, meaning]) => `${code(term)}: ${text(meaning)}`))
+}
+
 function optionsOf(entries: readonly Entry[]): Map<string, Entry[]> {
-  return groupBy(entries, ({ spec }) => spec.options.map(({ name, help }) => `${code(`${name}=`)}: ${text(help)}`))
+  return groupBy(entries, ({ spec }) => spec.options.map((option) => `${code(optionForm(option))}: ${text(option.help)}`))
+}
+
+function optionForm({ name, kind, choices = [] }: OptionSpec): string {
+  return kind === 'choice' ? `${name}=${choices.join('|')}` : `${name}=`
 }
 
 /** Names the modes of `some`, or those that it lacks if they are fewer. Empty if it has all the modes of `all`. */
