@@ -15,7 +15,7 @@ const EXIT_MEANINGS: Record<keyof typeof exit, string> = {
   usage: 'a wrong flag, or a file that cannot be read',
   environment: 'the machine failed (ports, processes, a full disk), every lab was skipped, or a student is not marked',
   unknown:
-    'undecided: a check [left something out](../reference/history-files.md#when-a-check-is-unknown), time or memory ran out, `join` lacks a slice, or over 5 % of the seeds were vacuous (`thin`)',
+    'undecided: a check [left something out](../reference/history-files.md#when-a-check-is-unknown), time or memory ran out, `join` did not get the result of every `--shard`, or over 5 % of the seeds gave the checks nothing to judge (`thin`)',
   timeLimit: 'a lab reached its `limit`',
   interrupted: 'interrupted',
 }

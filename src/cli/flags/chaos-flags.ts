@@ -96,7 +96,7 @@ export function addChaosFlags(command: Command): void {
     .option('--set <name=value>', 'a setting that the search and every round keep (repeatable)', collect)
     .option(
       '--rounds <count>',
-      `play this many rounds, and no search; 0 only searches. By default ${realAfterSearch} after a search, ${real} without, or ${simulated} if simulated`,
+      `run this many rounds, and no search; 0 only searches. By default ${realAfterSearch} after a search, ${real} without, or ${simulated} if simulated`,
       integerParser(0, MAX_ROUNDS),
     )
     .option('--for <duration>', 'begin new rounds until this time is over, such as 1h', durationParser(HUNT_MS.min, HUNT_MS.max))
@@ -125,11 +125,11 @@ export function addChaosFlags(command: Command): void {
     )
     .option(
       '--short-labs <count>',
-      `play this many short labs, each with a fault at one step of an action; by default ${SHORT_LABS_PER_ROUND} for each round, or half of --for`,
+      `run this many short labs, each with a fault at one step of an action; by default ${SHORT_LABS_PER_ROUND} for each round, or half of --for`,
       integerParser(0, MAX_SHORT_LABS),
     )
     .option('--search', 'search in the simulator first, also with --rounds')
-    .option('--no-search', 'play only the rounds')
+    .option('--no-search', 'run only the rounds')
     .option(
       '--seed <seed>',
       'the seed of the search and the first round; each further round takes the next. Random by default',

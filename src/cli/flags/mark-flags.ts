@@ -39,7 +39,9 @@ export function addMarkFlags(command: Command): void {
     .option('--lesson <name>', "the lab's name in students' links (#lesson=NAME), if it differs from the key's")
     .option('--csv <file>', 'the output file for the marks; marking resumes if the file exists; use - for standard output')
     .option('--totals <file>', "the output file for each student's total")
-    .addOption(new Option('--totals-for <platform>', 'write the totals in the form that it imports').choices(['moodle', 'canvas']))
+    .addOption(
+      new Option('--totals-for <platform>', 'write the totals as a file that this platform can import').choices(['moodle', 'canvas']),
+    )
     .option('--gradescope <file>', "mark one student's upload, and write Gradescope's results.json")
     .option('--classroom50 <file>', "mark one student's repository, and write Classroom 50's result.json")
     .option(

@@ -119,7 +119,7 @@ export function addRunFlags(command: Command): void {
     .option('--json <file>', 'write the result as JSON; use - for standard output')
     .option('--junit <file>', 'write the result as JUnit XML')
     .option('--report <folder>', 'write an HTML page for each lab, result.json and junit.xml into a folder')
-    .option('--check', 'parse only')
+    .option('--check', 'look for errors in the lab files, without running them')
     .option('--update', 'replace the expected answers in the lab files with the actual answers')
     .option('--list', 'list the labs without running them')
   addMinimiseFlags(command)
