@@ -13,5 +13,5 @@ export function bugsReference(modes: readonly Mode[]): string {
 
 function table(bugs: readonly Bug[]): string {
   const rows = bugs.map(({ name, breaks }) => `| ${code(name)} | ${text(breaks)} |`)
-  return ['| `bug=` | breaks |', '|---|---|', ...rows].join('\n')
+  return ['| `bug=` | what the code then does wrong |', '|---|---|', ...rows].join('\n')
 }

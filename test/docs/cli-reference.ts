@@ -12,10 +12,10 @@ const EXIT_MEANINGS: Record<keyof typeof exit, string> = {
   passed: 'passed or valid. For `mark`: marking worked, whatever the points',
   failed:
     'a lab failed, a rule was violated, or a protocol threw. For `sim` also: `--coverage` missed a situation, a deliberate bug escaped, or a transcript differs',
-  usage: 'a wrong flag, or a file that cannot be read',
+  usage: 'a wrong flag, or a file that cannot be read or has an error, such as a misspelt command',
   environment: 'the machine failed (ports, processes, a full disk), every lab was skipped, or a student is not marked',
   unknown:
-    'undecided: a check [left something out](../reference/history-files.md#when-a-check-is-unknown), time or memory ran out, `join` did not get the result of every `--shard`, or over 5 % of the seeds gave the checks nothing to judge (`thin`)',
+    'undecided: a check [left something out](../reference/history-files.md#when-a-check-is-unknown), a strict run had a [warning](warnings.md), time or memory ran out, `join` did not get the result of every `--shard`, or over 5 % of the seeds gave the checks nothing to judge (`thin`)',
   timeLimit: 'a lab reached its `limit`',
   interrupted: 'interrupted',
 }

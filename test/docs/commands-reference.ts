@@ -13,6 +13,9 @@ interface Entry {
 /** An option that this many commands have is explained once, at the top of the page. */
 const MIN_COMMANDS_OF_SHARED_OPTION = 4
 
+const PAPERS_INTRODUCTION =
+  'Each of these modes has commands of its own, which its page explains. Borg has its own `why`, so the usual one is `lab-why` there.'
+
 export function commandsReference(modes: readonly Mode[], paperModes: readonly Mode[], service: Mode): string {
   const entries = modes.flatMap((mode) => commandsOf(mode).map((spec): Entry => ({ mode: mode.name, spec })))
   const sharedOptions = [...optionsOf(entries)].filter(
@@ -33,7 +36,14 @@ export function commandsReference(modes: readonly Mode[], paperModes: readonly M
     const own = commandsOf(mode).filter((spec) => !entries.some((entry) => entry.spec.name === spec.name && entry.spec.help === spec.help))
     return `[${mode.name}](../modes/${mode.name}.md#commands): ${own.map(({ name }) => code(name)).join(' ')}`
   })
-  return paragraphs(['## Shared options', list(sharedRows), ...groups, '## Systems from the papers', list(ownCommands)])
+  return paragraphs([
+    '## Shared options',
+    list(sharedRows),
+    ...groups,
+    '## Systems from the papers',
+    PAPERS_INTRODUCTION,
+    list(ownCommands),
+  ])
 }
 
 function sharedRow(option: string, users: readonly Entry[], all: readonly Entry[]): string {

@@ -39,6 +39,7 @@ export function settingsReference(raft: Mode, others: readonly Mode[], paperMode
     '## An application',
     list([...appRows]),
     '## Systems from the papers',
+    'Each of these modes has settings of its own, which its page explains.',
     list(ownSettings),
   ])
 }

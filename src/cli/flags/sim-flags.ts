@@ -60,7 +60,10 @@ export function addSimFlags(command: Command): void {
     )
     .option('--json <file>', 'write the results as JSON, for splitbrain join; use - for standard output')
     .option('--coverage', 'count how often the runs reach each rare case of the protocol; exit with code 1 if a case is never reached')
-    .option('--repeat-all', 'run every seed of an object role twice, to check that it is deterministic; by default only some seeds')
+    .option(
+      '--repeat-all',
+      'if the protocol runs an existing class or library, run every seed twice to check that it is deterministic; by default only some seeds',
+    )
     .option('--stage <number>', 'test your protocol file (--mode) with the rules and seeds of this exercise stage')
     .option('--key <exercise>', 'the exercise that --stage refers to; by default the rules.ts beside the file')
     .option('--trace', 'print every event of a single seed')
