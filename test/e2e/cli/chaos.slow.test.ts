@@ -63,12 +63,14 @@ describe('its power', LONG, () => {
     },
   )
 
+  // About one round in 15 finds such a bug, and any change of timing moves it to another seed. The rounds stop at the first that fails.
   test.each([
-    ['--set quorum=strict --set bug=count-at-once --seed 1', 'fresh-reads'],
-    ['--set bug=no-grace --seed 4', 'nothing-lost'],
-    ['--set bug=no-incarnation --seed 2', 'nothing-lost'],
-  ])('a round of Dynamo with %s breaks %s', { tags: 'deep' }, async (flags, check) => {
-    expect(await run(`chaos --mode dynamo ${flags} --simulated --rounds 1`)).toMatchObject({ code: 1, violated: [check] })
+    ['--set quorum=strict --set bug=count-at-once', 'fresh-reads'],
+    ['--set bug=no-grace', 'nothing-lost'],
+    ['--set bug=no-incarnation', 'nothing-lost'],
+  ])('one of 60 rounds of Dynamo with %s breaks %s', { tags: 'deep', timeout: 2_400_000 }, async (flags, check) => {
+    const result = await run(`chaos --mode dynamo ${flags} --simulated --seed 1 --rounds 60 --jobs 1`)
+    expect(result).toMatchObject({ code: 1, violated: [check] })
   })
 
   test('the same rounds pass without a bug, and split the clients too', async () => {
