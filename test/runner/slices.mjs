@@ -6,8 +6,10 @@ import { readDurations, UNMEASURED } from './durations.mjs'
 import { baseCommit, commitTimeMs } from './git.mjs'
 import { labFiles, testFiles, tierOf } from './tiers.mjs'
 
-/** The number of slices through which `.ci/run` rotates. The aim is about five minutes for each, on two cores. */
+/** The number of slices through which `.ci/run` rotates. Each takes up to eight minutes on two cores. */
 export const SLICE_COUNT = 40
+/** A file that takes longer is in no slice. CI's other parts take up to 45 minutes, and all of CI must end within 55. */
+export const MAX_SECONDS_IN_SLICE = 420
 const WEEK_MS = 7 * 24 * 3_600_000
 /** What a lab or a file is assumed to take until its time is recorded. */
 const ASSUMED_SECONDS = { lab: 20, file: 120 }
@@ -34,7 +36,8 @@ export function deepSecondsOf(path, durations) {
 export function balancedSlices(paths, count, durations) {
   const seconds = Array(count).fill(0)
   const secondsOf = (path) => deepSecondsOf(path, durations)
-  const recorded = [...durations.keys()].filter((path) => durations.get(path).deep !== undefined)
+  const fits = (path) => secondsOf(path) <= MAX_SECONDS_IN_SLICE
+  const recorded = [...durations.keys()].filter((path) => durations.get(path).deep !== undefined && fits(path))
   const sliceOf = new Map()
   for (const path of recorded.toSorted((a, b) => secondsOf(b) - secondsOf(a))) {
     const shortest = seconds.indexOf(Math.min(...seconds))
@@ -42,7 +45,7 @@ export function balancedSlices(paths, count, durations) {
     sliceOf.set(path, shortest)
   }
   const byHash = (path) => createHash('sha1').update(path).digest().readUInt32BE() % count
-  return seconds.map((_, at) => paths.filter((path) => (sliceOf.get(path) ?? byHash(path)) === at))
+  return seconds.map((_, at) => paths.filter((path) => fits(path) && (sliceOf.get(path) ?? byHash(path)) === at))
 }
 
 /** Returns the test files and labs of a slice. */

@@ -5,13 +5,22 @@ import { execaSync } from 'execa'
 import { expect, test } from 'vitest'
 import { needs } from '../../needs.ts'
 import { readDurations, recordDurations, UNMEASURED } from '../../runner/durations.mjs'
-import { balancedSlices, DEEP_MARK, deepPaths, parseSlice, rotatingSlice, SLICE_COUNT } from '../../runner/slices.mjs'
+import {
+  balancedSlices,
+  DEEP_MARK,
+  deepPaths,
+  deepSecondsOf,
+  MAX_SECONDS_IN_SLICE,
+  parseSlice,
+  rotatingSlice,
+  SLICE_COUNT,
+} from '../../runner/slices.mjs'
 import { filesIn } from '../../runner/tiers.mjs'
 import { freshFolder, ROOT } from '../built-cli-runner.ts'
 
 const DURATIONS = new Map(Object.entries({ a: 50, b: 10, c: 30, d: 20, e: 10 }).map(([path, deep]) => [path, { deep }]))
 
-test('the slices hold each deep file and each lab once', () => {
+test('the slices hold each deep file and each lab once, unless it is too long', () => {
   const paths = deepPaths(ROOT)
   expect(paths).toEqual(
     expect.arrayContaining([
@@ -22,7 +31,14 @@ test('the slices hold each deep file and each lab once', () => {
     ]),
   )
   expect(paths).not.toContain('test/util/crc32.test.ts')
-  expect(balancedSlices(paths, SLICE_COUNT, readDurations(ROOT)).flat().sort()).toEqual(paths.toSorted())
+  const durations = readDurations(ROOT)
+  const fitting = paths.filter((path) => deepSecondsOf(path, durations) <= MAX_SECONDS_IN_SLICE)
+  expect(balancedSlices(paths, SLICE_COUNT, durations).flat().sort()).toEqual(fitting.sort())
+})
+
+test('a file that is too long for CI is in no slice, and does not unbalance the others', () => {
+  const durations = new Map([...DURATIONS, ['long', { deep: MAX_SECONDS_IN_SLICE + 1 }]])
+  expect(balancedSlices([...'abcde', 'long'], 2, durations)).toEqual([[...'ab'], [...'cde']])
 })
 
 test('the slices have equal durations, and not equal numbers of files', () => {
