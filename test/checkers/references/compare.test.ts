@@ -20,6 +20,11 @@ test('a checker that runs out of moves may only say unknown', () => {
   expect(mistakesIfOutOfMoves({ verdict: 'invalid' })).toContain('false accusation')
 })
 
+test('with ample limits, unknown is a mistake where the history has the evidence', () => {
+  const check: Check = (history, limits) => ({ ...checkers.get('at-least-once').check(history, limits), verdict: 'unknown', witness: [] })
+  expect([...compare(MESSAGES, check, 40, seededRandom('moves')).mistakes.keys()]).toEqual(['needless unknown'])
+})
+
 test('a mismatch of the replay is a mistake, although its verdict is unknown', () => {
   expect(mistakesIfOutOfMoves({ verdict: 'unknown', kind: REPLAY_MISMATCH })).toEqual(['the replay rejects what the search found'])
 })

@@ -17,9 +17,8 @@ export interface Comparison {
   violations: number
   /** The histories that are `valid`. */
   passes: number
-  /** The histories that are `unknown`, and those among them that do not lack evidence. */
+  /** The histories that are `unknown`. */
   unknown: number
-  givenUp: number
   /** The violations that passed with `notRuledOut`. */
   notRuledOut: number
   /** The number of each kind of mistake, and its shortest example. */
@@ -43,7 +42,7 @@ const AMPLE: CheckLimits = { timeMs: Number.POSITIVE_INFINITY, configurations: 1
 const TINY: readonly Partial<CheckLimits>[] = [{ timeMs: 0 }, ...[0, 1, 3, 8, 20].map((size) => ({ configurations: size, moves: size }))]
 
 export function compare(reference: Reference, check: Check, histories: number, random: Random): Comparison {
-  const result: Comparison = { histories, violations: 0, passes: 0, unknown: 0, givenUp: 0, notRuledOut: 0, mistakes: new Map() }
+  const result: Comparison = { histories, violations: 0, passes: 0, unknown: 0, notRuledOut: 0, mistakes: new Map() }
   for (let round = 0; round < histories; round++) {
     const sample = sampleOf(reference, round, random)
     const { source, operations, presented, hasExecution, lacksEvidence } = sample
@@ -53,11 +52,12 @@ export function compare(reference: Reference, check: Check, histories: number, r
         const heading = `${verdict.verdict}: ${verdict.why}\nwith ${inspect(limits)}, from the ${source} store:`
         record(result, kind, `${heading}\n${linesOf(presented)}\nwitness:\n${linesOf(verdict.witness)}`)
       }
-    const { verdict } = ample
+    const { verdict, why } = ample
+    if (verdict === 'unknown' && !lacksEvidence && !reference.mayBeUnknown?.(operations))
+      record(result, 'needless unknown', `${why}\nfrom the ${source} store:\n${linesOf(presented)}`)
     result.violations += Number(!hasExecution)
     result.passes += Number(verdict === 'valid')
     result.unknown += Number(verdict === 'unknown')
-    result.givenUp += Number(verdict === 'unknown' && !lacksEvidence && !reference.mayBeUnknown?.(operations))
     result.notRuledOut += Number(verdict === 'valid' && !hasExecution)
   }
   return result
