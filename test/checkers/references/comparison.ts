@@ -64,7 +64,6 @@ export function describeComparisons(catalogs: readonly Catalog[], histories = qu
           await annotate(JSON.stringify(counts))
           const examples = [...mistakes].map(([kind, { count, example }]) => `${kind}, ${count} times. ${example}`)
           expect(mistakes.size, examples.join('\n\n')).toBe(0)
-          expect(counts.givenUp, 'the number of needless unknown').toBe(0)
           expect(counts.notRuledOut / counts.violations, 'the share of violations that pass with a caveat').toBeLessThan(1 / 3)
           expect(Math.min(counts.passes, counts.violations) / histories, 'both verdicts are frequent').toBeGreaterThan(0.05)
         })

@@ -137,12 +137,16 @@ function runs(operations: readonly HistoryOperation[], endsWell: (jobs: readonly
 
 const hasExecution = (operations: readonly HistoryOperation[]): boolean => runs(operations, () => true)
 
-/** The jobs that an answer showed before the last length began, and that no later answer or `done` names. */
+/**
+ * The jobs that an answer showed before the last length began, and that no later delivery or `done` names. A push takes effect before the
+ * deliveries of its job, so its late acknowledgement does not show that the job is still there.
+ */
 function jobsLeft(operations: readonly HistoryOperation[], look: HistoryOperation): number[] {
-  const shown = succeeded(operations, 'push', 'take').filter((operation) => has(operation, 'job'))
+  const idsOf = (answers: HistoryOperation[]): number[] => answers.filter((each) => has(each, 'job')).map((each) => factOf(each, 'job'))
+  const shown = idsOf(succeeded(operations, 'push', 'take').filter(({ end }) => end < look.begin))
+  const deliveredLater = idsOf(succeeded(operations, 'take').filter(({ end }) => end > look.begin))
   const finished = attempted(operations, 'done').map(({ invoke }) => Number.parseInt(String(invoke.value), 10))
-  const isSeenLater = (id: number): boolean => shown.some((operation) => factOf(operation, 'job') === id && operation.end > look.begin)
-  return shown.map((operation) => factOf(operation, 'job')).filter((id) => !finished.includes(id) && !isSeenLater(id))
+  return shown.filter((id) => !finished.includes(id) && !deliveredLater.includes(id))
 }
 
 /** Whether a queue that drops one of those jobs just before its last length gives the same answers. */
