@@ -1,7 +1,10 @@
 /** Records a run that the seed drives as the choices that repeat it. */
 import { isDeepStrictEqual } from 'node:util'
 import type { EndpointId } from '../../protocol/machine.ts'
-import { MAX_WAKE_US, type SimEndpoint } from '../world/endpoint.ts'
+import { readEnvelopeKind } from '../../runtime/node/wire/envelope.ts'
+import { Reassembler } from '../../runtime/node/wire/fragments.ts'
+import { addFragment } from '../world/datagram-decoder.ts'
+import { MAX_WAKE_US, type ReceivedDatagram, type SimEndpoint } from '../world/endpoint.ts'
 import type { Recovery, World, WorldInput, WorldObserver } from '../world/world.ts'
 import { MessageLog, type SentMessage } from './message-log.ts'
 import { type Choice, type InputChoice, nameOf, processOf } from './schedule.ts'
@@ -14,8 +17,8 @@ export class ChoiceRecorder implements WorldObserver {
   recovery: Recovery = { does: 'recover' }
   readonly #messages = new MessageLog()
   readonly #carried = new WeakMap<Uint8Array, readonly SentMessage[]>()
-  /** The fragments that have arrived of each incomplete message. */
-  readonly #arrived = new Map<SentMessage, Set<Uint8Array>>()
+  /** Reassembles what each process receives as its inbox does, which discards fragments after a time and at a crash. */
+  readonly #reassemblers = new Map<EndpointId, Reassembler>()
   /** The inputs that each process will handle in its next turn. They are recorded at that turn, since no other process can see them. */
   readonly #queued = new Map<EndpointId, InputChoice[]>()
   /** The processes that have taken a turn. The first start of a spare node is recorded at once, because the clients are told of it. */
@@ -35,6 +38,7 @@ export class ChoiceRecorder implements WorldObserver {
   }
 
   onInput(input: WorldInput, atUs: number): void {
+    if (input.does === 'restart') this.#reassemblers.delete(input.node)
     if (input.does === 'recover') [this.recoveryAt, this.recovery] = [this.choices.length, input]
     else if (input.does === 'restart' && !this.#started.has(input.node)) this.choices.push({ ...input, atUs, batched: true })
     else if (input.does === 'invoke') this.#queue(input.client, input)
@@ -46,11 +50,9 @@ export class ChoiceRecorder implements WorldObserver {
     }
   }
 
-  onTurn({ id, isDue, hasInput }: SimEndpoint, datagrams: readonly { readonly bytes: Uint8Array }[], atUs: number): void {
-    for (const { bytes } of datagrams) {
-      for (const message of this.#messagesIn(bytes))
-        if (this.#completes(message, bytes)) this.#queue(id, { does: 'deliver', ...nameOf(message) })
-    }
+  onTurn({ id, isDue, hasInput, clock }: SimEndpoint, datagrams: readonly ReceivedDatagram[], atUs: number): void {
+    for (const datagram of datagrams)
+      for (const message of this.#completedBy(datagram, id, clock.localUs(atUs))) this.#queue(id, { does: 'deliver', ...nameOf(message) })
     this.#started.add(id)
     if ((isDue || (hasInput && atUs > MAX_WAKE_US)) && !this.#queued.has(id)) this.#queue(id, { does: 'timer', node: id })
     this.#turn = { start: this.choices.length, isDue, atUs }
@@ -90,11 +92,14 @@ export class ChoiceRecorder implements WorldObserver {
     return message === undefined ? [] : [message]
   }
 
-  #completes(message: SentMessage, bytes: Uint8Array): boolean {
-    if (message.datagrams.length === 1) return true
-    const arrived = (this.#arrived.get(message) ?? new Set()).add(bytes)
-    this.#arrived.set(message, arrived)
-    return arrived.size === message.datagrams.length && this.#arrived.delete(message)
+  /** Returns the messages that a datagram completes at its receiver. A fragment may arrive before the sender has sent the last one. */
+  #completedBy({ from, bytes }: ReceivedDatagram, to: EndpointId, localUs: number): readonly SentMessage[] {
+    if (readEnvelopeKind(bytes)?.kind !== 'fragment') return this.#messagesIn(bytes)
+    if (!this.#carried.has(bytes)) return []
+    const reassembler = this.#reassemblers.get(to) ?? new Reassembler()
+    this.#reassemblers.set(to, reassembler)
+    reassembler.expire(localUs)
+    return addFragment(reassembler, from, bytes, localUs) === null ? [] : this.#messagesIn(bytes)
   }
 
   #queue(id: EndpointId, choice: InputChoice): void {

@@ -20,8 +20,13 @@ export class SentMessages {
   /** Returns the messages that this datagram completes. Call once per datagram. */
   completedBy(from: EndpointId, bytes: Uint8Array): unknown[] {
     if (readEnvelopeKind(bytes)?.kind !== 'fragment') return messagesIn(bytes)
-    const fragment = readFragment(bytes.subarray(payloadStart(bytes)))
-    const whole = fragment === null ? null : this.#reassembly.add(from, readSendTimestamp(bytes).incarnation, fragment, 0)
+    const whole = addFragment(this.#reassembly, from, bytes, 0)
     return whole === null ? [] : [decode(whole)]
   }
+}
+
+/** Gives the reassembler a datagram that holds a fragment. Returns the encoded message if that completes it. */
+export function addFragment(reassembler: Reassembler, from: EndpointId, bytes: Uint8Array, nowUs: number): Uint8Array | null {
+  const fragment = readFragment(bytes.subarray(payloadStart(bytes)))
+  return fragment === null ? null : reassembler.add(from, readSendTimestamp(bytes).incarnation, fragment, nowUs)
 }

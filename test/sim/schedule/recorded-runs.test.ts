@@ -36,3 +36,20 @@ it('replays a client that keeps waiting beyond its timeout, and then gives up', 
   expect(choices.map(({ does }) => does)).toEqual(expect.arrayContaining(['keep-waiting', 'give-up']))
   expect({ skipped, difference }).toEqual({ skipped: 0, difference: null })
 })
+
+it.each([
+  ['a fragment arrives before the last one is sent', 12, 8],
+  ['the receiver discards the fragments of an incomplete message', 1, 24],
+])('replays large messages, where %s', async (_, burst, seeds) => {
+  const mode = await load(
+    `start(me) { if (me.id === 'n1') me.every('tick', 500) },
+    timers: { tick(me) { for (let at = 0; at < ${burst}; at++) me.send(me.peers, { type: 'note', at, text: 'x'.repeat(20_000) }) } },
+    note(me, { at }, from) { me.send(from, { type: 'seen', at }) },
+    seen() {}`,
+    `nodes: 2, operations: []`,
+  )
+  for (let seed = 1; seed <= seeds; seed++) {
+    const { skipped, difference } = replayOfSeed(mode, seed)
+    expect({ seed, skipped, difference }).toEqual({ seed, skipped: 0, difference: null })
+  }
+})

@@ -6,6 +6,8 @@ import { simulate } from '../../../src/sim/simulate.ts'
 import { changesOfSeed, type SimulatedMode } from '../../../src/sim/simulation.ts'
 import { SentMessages } from '../../../src/sim/world/datagram-decoder.ts'
 
+const SHOWN_CHARACTERS = 300
+
 /** Lists each message with its link, its time and its content. */
 function sendLog() {
   const decoder = new SentMessages()
@@ -37,6 +39,6 @@ export function replayOfSeed(mode: SimulatedMode, seed: number, bug = 'none') {
     choices: schedule.choices,
     messages: first.sent.length,
     skipped: schedule.choices.length - run.choices.length,
-    difference: at < 0 ? null : [first.sent[at], second.sent[at]],
+    difference: at < 0 ? null : [first, second].map(({ sent }) => sent[at]?.slice(0, SHOWN_CHARACTERS)),
   }
 }
