@@ -130,6 +130,11 @@ const FOUND: Readonly<Record<string, Partial<LabPlan>>> = {
     longTimeouts: { silence: '4s' },
     lastingFaults: ['link all | all loss=100%', 'kill n3'],
   },
+  'the only failed writes began before the halts that they caused': {
+    mode: 'gfs',
+    seed: 87130,
+    lastingFaults: ['cut v0 -> n3', 'disk n1 n2 fail'],
+  },
   'creating a file that exists needs no disk': { mode: 'nfs', nodes: 1, lastingFaults: ['disk n1 full'] },
 }
 

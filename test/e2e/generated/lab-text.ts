@@ -99,7 +99,11 @@ function writeStepsAndFaults({ mustSucceed, attempt, recover }: Script, plan: La
   const writes = isCore ? members.map((id, index) => `put w${index} 1 via=${id} as=c${index + 3} timeout=500ms &`) : writesOfOldClients(1)
   // A primary serves until its lease ends, and only then does the probe's time begin.
   const settle = plan.longTimeouts == null && mode !== 'primary' ? SETTLE : LONG_PAUSE
-  for (const command of [...plan.lastingFaults.flatMap((fault) => fault.split('\n')), ...writes, 'await all', settle]) attempt(command)
+  for (const command of [...plan.lastingFaults.flatMap((fault) => fault.split('\n')), ...writes, 'await all']) attempt(command)
+  // Those writes began before the halts, so the manual does not count their failures. Outside the core modes, only writes show an outage.
+  if (!isCore && plan.lastingFaults.some((fault) => /^disk .* (full|fail)$/.test(fault)))
+    for (const command of [...writesOfOldClients(3), 'await all']) attempt(command)
+  attempt(settle)
   // A slow disk delays that halt by its sync.
   if (plan.lastingFaults.some((fault) => fault.endsWith('slow=4s'))) attempt(SETTLE)
   const opposites = plan.subjects.map((x) => [attempt(`expect ${x} within 50ms`), attempt(`expect not ${x} within 50ms`)] as const)
