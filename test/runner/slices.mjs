@@ -6,7 +6,7 @@ import { readDurations, UNMEASURED } from './durations.mjs'
 import { baseCommit, commitTimeMs } from './git.mjs'
 import { labFiles, testFiles, tierOf } from './tiers.mjs'
 
-/** The number of slices through which `.ci/run` rotates. Each takes up to eight minutes on two cores. */
+/** The number of slices through which `.ci/run` rotates. Each takes up to seven minutes on two cores. */
 export const SLICE_COUNT = 40
 /** A file that takes longer is in no slice. CI's other parts take up to 45 minutes, and all of CI must end within 55. */
 export const MAX_SECONDS_IN_SLICE = 420
