@@ -95,6 +95,7 @@ export class ChoiceRecorder implements WorldObserver {
   /** Returns the messages that a datagram completes at its receiver. A fragment may arrive before the sender has sent the last one. */
   #completedBy({ from, bytes }: ReceivedDatagram, to: EndpointId, localUs: number): readonly SentMessage[] {
     if (readEnvelopeKind(bytes)?.kind !== 'fragment') return this.#messagesIn(bytes)
+    // A corrupted fragment is a copy, which the receiver drops before reassembly.
     if (!this.#carried.has(bytes)) return []
     const reassembler = this.#reassemblers.get(to) ?? new Reassembler()
     this.#reassemblers.set(to, reassembler)

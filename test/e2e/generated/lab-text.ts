@@ -100,7 +100,7 @@ function writeStepsAndFaults({ mustSucceed, attempt, recover }: Script, plan: La
   // A primary serves until its lease ends, and only then does the probe's time begin.
   const settle = plan.longTimeouts == null && mode !== 'primary' ? SETTLE : LONG_PAUSE
   for (const command of [...plan.lastingFaults.flatMap((fault) => fault.split('\n')), ...writes, 'await all']) attempt(command)
-  // Those writes began before the halts, so the manual does not count their failures. Outside the core modes, only writes show an outage.
+  // The first writes began before the halts, so the health ignores their failures. Outside the core modes, only writes show an outage.
   if (!isCore && plan.lastingFaults.some((fault) => /^disk .* (full|fail)$/.test(fault)))
     for (const command of [...writesOfOldClients(3), 'await all']) attempt(command)
   attempt(settle)

@@ -39,7 +39,7 @@ it('replays a client that keeps waiting beyond its timeout, and then gives up', 
 
 it.each([
   ['a fragment arrives before the last one is sent', 12, 8],
-  ['the receiver discards the fragments of an incomplete message', 1, 24],
+  ['the receiver crashes between two fragments', 1, 24],
 ])('replays large messages, where %s', async (_, burst, seeds) => {
   const mode = await load(
     `start(me) { if (me.id === 'n1') me.every('tick', 500) },
