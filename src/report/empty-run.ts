@@ -17,7 +17,7 @@ export function emptyRun({ patience, strict, shard }: RunSetup): RunResult {
     startedAt: new Date().toISOString(),
     patience,
     suites: [],
-    ...(strict === true && { strict }),
+    ...(strict !== false && { strict: true }),
     ...(shard !== undefined && { shards: [formatCiSlice(shard)] }),
     ms: 0,
   }

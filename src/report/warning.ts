@@ -1,7 +1,8 @@
-/** A warning says that a run tested less than it seems to. It changes no exit code, unless the run is strict. */
+/** A warning says that a run tested less than it seems to. It costs the verdict, unless the run is not strict. */
 
 /** The kinds of warning. Scripts depend on these codes, so a code is never renamed. */
 export type WarningCode =
+  | 'nothing-judged'
   | 'fault-never-struck'
   | 'scheduled-command-failed'
   | 'scheduled-command-never-ran'

@@ -204,7 +204,7 @@ async function toRequest(context: CliContext, paths: readonly string[], flags: R
     repeat: flags.repeat,
     untilFail: flags.untilFail === true,
     bail: flags.bail === true,
-    strict: flags.strict === true,
+    strict: flags.strict,
     patience: flags.patience,
     realTime: flags.realTime,
     seed: flags.seed ?? null,

@@ -8,15 +8,15 @@ import { addMinimiseFlags, type MinimiseFlags } from './minimise-flags.ts'
 import { parseCiSliceFlag, parseJobCount, parseNodeCount, parsePatienceFlag, parseRepeatCount, parseSeedFlag } from './number-parsers.ts'
 import { addFolderFlag, addRealTimeFlag, type FolderFlag, type RealTimeFlag } from './shared-flags.ts'
 import { addSimulatedFlags, type SimulatedFlags } from './simulated-flags.ts'
+import { addStrictFlags, type StrictFlag } from './strict-flags.ts'
 
-export interface RunFlags extends FolderFlag, MinimiseFlags, RealTimeFlag, SimulatedFlags {
+export interface RunFlags extends FolderFlag, MinimiseFlags, RealTimeFlag, SimulatedFlags, StrictFlag {
   readonly tag: readonly string[]
   readonly shard?: CiSlice
   readonly jobs: number
   readonly repeat: number
   readonly untilFail?: true
   readonly bail?: true
-  readonly strict?: true
   readonly patience: number
   readonly seed?: string
   readonly mode?: string
@@ -87,7 +87,6 @@ export function addRunFlags(command: Command): void {
     .option('--repeat <count>', 'run each lab this many times', parseRepeatCount, 1)
     .option('--until-fail', 'repeat the labs until a lab fails')
     .option('--bail', 'stop at the first lab that fails')
-    .option('--strict', 'give no verdict (exit 4) if there is a warning')
     .option('--patience <factor>', 'multiply the time limits of "expect" commands and operations by this factor', parsePatienceFlag, 1)
     .option('--seed <seed>', "override each lab's seed", parseSeedFlag)
     .option(
@@ -122,6 +121,7 @@ export function addRunFlags(command: Command): void {
     .option('--check', 'look for errors in the lab files, without running them')
     .option('--update', 'replace the expected answers in the lab files with the actual answers')
     .option('--list', 'list the labs without running them')
+  addStrictFlags(command)
   addMinimiseFlags(command)
   addRealTimeFlag(command)
   addSimulatedFlags(command)

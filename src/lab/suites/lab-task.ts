@@ -15,7 +15,7 @@ export interface LabTaskOptions {
   readonly realTime?: boolean | undefined
   /** Whether to rewrite the expected answers in the lab files, instead of comparing against them. */
   readonly update: boolean
-  /** Whether a warning leaves the run without a verdict. A lab can also ask for that in its front matter. */
+  /** Whether a warning leaves the run without a verdict. Default: what each lab's front matter says. */
   readonly strict?: boolean | undefined
   readonly baseDir?: string | undefined
   /** Protects the run folders from pruning. The caller must release every folder of each lab, including those left by `reset`. */

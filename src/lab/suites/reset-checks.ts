@@ -16,15 +16,15 @@ import { CHECK_TIMEOUT_MS, withTimeout } from './final-checks.ts'
  * Warns about a violation that the lab has not asserted, and returns what was left unjudged, one clause each. A violation is no failure,
  * because labs lose data on purpose and then reset. Only a strict lab pays for a recovery, which the final reads need after a fault.
  */
-export async function judgeBeforeReset(scope: CommandScope, { strict }: { readonly strict: boolean }): Promise<readonly string[]> {
+export async function judgeBeforeReset(scope: CommandScope): Promise<readonly string[]> {
   const { run, session, signal, line } = scope
   if (run.load.running) await run.load.stop()
   const names = checksInUse(run).filter((name) => name !== INVARIANTS_CHECK || run.options.bug === 'none')
   const hasSeenViolation = [...withStallCheck(run, names)].some((name) => run.checked.get(name)?.verdict.verdict === 'invalid')
   if (hasSeenViolation || !hasAcknowledgedOperation(run.history.settle())) return []
   const hasFaults = (): boolean => run.chaos !== null || run.faults().length > 0
-  if (strict && hasFaults()) await executeRecover(scope)
-  const canRead = strict || !hasFaults()
+  if (hasFaults()) await executeRecover(scope)
+  const canRead = true
   if (canRead) await endOpenTransactions(run)
   const where = `before the reset${line === undefined ? '' : ` in line ${line}`}`
   const unjudged = canRead ? [] : [`the writes ${where}: a fault was still active, so they were not read again`]

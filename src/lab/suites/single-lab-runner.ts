@@ -47,7 +47,7 @@ export interface SuiteOptions extends Pick<BlockRunnerOptions, 'onCommand'> {
   readonly run: RunOptions
   readonly round: number
   readonly answers: AnswerRule
-  /** Whether a warning leaves the lab without a verdict, even if its front matter does not say so. */
+  /** Whether a warning leaves the lab without a verdict. Default: what its front matter says. */
   readonly strict?: boolean | undefined
   /** Text to append to the command that repeats the lab. */
   readonly appFlags?: string | undefined
@@ -216,7 +216,7 @@ class SuiteRunner {
       this.#comparison = { ...this.#comparison, ...shortfallField(lab.run) }
       if (this.#shouldContinue) warnOfOpenTransactions(lab)
       // The recovery of the final checks would end a violation that `always … within` is still timing.
-      if (this.#isStrict && this.#shouldContinue && !lab.resetting) await lab.always.catchUp({ patient: true })
+      if (this.#shouldContinue && !lab.resetting) await lab.always.catchUp({ patient: true })
       if (!lab.resetting && !signal.aborted) {
         const finalChecks = await this.#runFinalChecks(lab)
         if (!signal.aborted) checks = finalChecks
@@ -278,7 +278,7 @@ class SuiteRunner {
     const startMs = performance.now()
     this.#resetCheckStartMs = startMs
     try {
-      this.#outOfScope.push(...(await judgeBeforeReset({ ...scope, signal: this.#stopping.signal }, { strict: this.#isStrict })))
+      this.#outOfScope.push(...(await judgeBeforeReset({ ...scope, signal: this.#stopping.signal })))
     } finally {
       this.#resetCheckMs += performance.now() - startMs
       this.#resetCheckStartMs = null
@@ -318,10 +318,6 @@ class SuiteRunner {
   get #whyCut(): string | null {
     if (this.#cut !== 'none') return INTERRUPTION_LABELS[this.#cut]
     return this.#hasEndedAtCrash ? CRASH_LABEL : null
-  }
-
-  get #isStrict(): boolean {
-    return this.#options.strict === true || this.#options.source.lab.strict
   }
 
   get #shouldContinue(): boolean {

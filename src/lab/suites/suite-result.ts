@@ -46,7 +46,7 @@ export interface SuiteResultInput {
   /** The session's warnings. Those of the blocks are added to them. */
   readonly warnings: readonly LabWarning[]
   readonly session?: SessionNotes | undefined
-  /** Whether the caller demands strictness. The lab's front matter can demand it too. */
+  /** Overrides `strict` of the lab's front matter. */
   readonly strict?: boolean | undefined
   readonly appFlags?: string | undefined
   readonly exercised: SuiteResult['exercised']
@@ -82,7 +82,8 @@ export function buildSuiteResult(input: SuiteResultInput): SuiteResult {
   const notes = input.session === undefined ? [] : notesOfResult(input.session, cases, checks).map((note) => ({ ...note, file }))
   const unprepared = unpreparedReason(cases)
   const isAboutApplication = unprepared !== undefined && hasApp(labRun.settings)
-  const strictFlag = input.strict === true && warnings.length > 0 ? ' --strict' : ''
+  const isStrict = input.strict ?? lab.strict
+  const strictFlag = isStrict === lab.strict ? '' : ` --${isStrict ? '' : 'no-'}strict`
   const result: SuiteResult = {
     file,
     title: lab.title,
@@ -97,7 +98,7 @@ export function buildSuiteResult(input: SuiteResultInput): SuiteResult {
     ...(outOfScope.length === 0 ? {} : { outOfScope }),
     ...(warnings.length > 0 && { warnings }),
     ...(notes.length > 0 && { notes }),
-    ...((input.strict === true || lab.strict) && { strict: true }),
+    ...(isStrict && { strict: true }),
     ...(exercised !== undefined && { exercised }),
     verdicts,
     operations,

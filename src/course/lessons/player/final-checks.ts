@@ -39,6 +39,8 @@ export async function runLessonChecks(
   const common = { source, labRun, run, round: 1, cut: 'none', folder, ms: ms() } as const
   const outOfScope = source.lab.checks ? outOfScopeOf(lab.run) : []
   const suite = buildSuiteResult({
+    // A student may pause or stray, so a warning says nothing about the lesson.
+    strict: false,
     dilation: lab.dilation,
     ...common,
     blocks,

@@ -132,7 +132,7 @@ export function readFrontMatter(text: string, firstLine: number, context: FrontM
     limitMs: limitAt(entries, report),
     ...checksAt(entries, report),
     excusesBug: flagAt(ownKeys, 'excuse-bug', report, true),
-    strict: flagAt(ownKeys, 'strict', report),
+    strict: flagAt(ownKeys, 'strict', report, true),
     realTime: flagAt(ownKeys, 'real-time', report),
     prerequisite: flagAt(ownKeys, 'prerequisite', report),
     simulated: flagAt(ownKeys, 'simulated', report),
