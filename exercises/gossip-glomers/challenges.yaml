@@ -3,13 +3,13 @@
 challenges:
   1: { points: 1, time-limit: 5 }
   2: { points: 2, time-limit: 15, rate: 100 }
-  3a: { points: 1, time-limit: 5, strict: true }
-  3b: { points: 2, time-limit: 10, strict: true }
-  3c: { points: 3, strict: true }
-  4: { points: 3, strict: true }
-  5a: { points: 1, time-limit: 5, rate: 100, strict: true }
-  5b: { points: 3, time-limit: 10, rate: 100, strict: true }
-  6a: { points: 1, time-limit: 5, rate: 100, strict: true }
-  6b: { points: 1, time-limit: 15, rate: 100, strict: true }
+  3a: { points: 1, time-limit: 5 }
+  3b: { points: 2, time-limit: 10 }
+  3c: 3
+  4: 3
+  5a: { points: 1, time-limit: 5, rate: 100 }
+  5b: { points: 3, time-limit: 10, rate: 100 }
+  6a: { points: 1, time-limit: 5, rate: 100 }
+  6b: { points: 1, time-limit: 15, rate: 100 }
   # The latency separates messages that were sent together, so that a read can see half a transaction.
-  6c: { points: 2, time-limit: 15, rate: 100, latency: 5, strict: true }
+  6c: { points: 2, time-limit: 15, rate: 100, latency: 5 }

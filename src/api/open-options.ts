@@ -35,6 +35,7 @@ export function checkedOpenOptions(options: OpenLabOptions): CheckedOpenOptions 
     baseDir: textOf('baseDir', options.baseDir),
     attach: Boolean(options.attach ?? true),
     signal,
+    strict: options.strict,
   } as CheckedOpenOptions
 }
 

@@ -14,7 +14,7 @@ import { nearestWord } from './language/spelling-suggestions.ts'
 import { loadRecordedRun, modeToResume, type RecordedRun } from './resume/recorded-run-loader.ts'
 import { settingsForResume } from './resume/resume-settings.ts'
 import { labComputer } from './run/host/lab-computer.ts'
-import { earlierSettings, optionsFromSettings } from './run/options-from-settings.ts'
+import { earlierSettings, optionsFromSettings, strictSettings } from './run/options-from-settings.ts'
 import type { RunOptions } from './run/run-options.ts'
 import { UsageError } from './usage-error.ts'
 
@@ -38,6 +38,8 @@ export interface LabRequest {
   readonly realTime?: boolean | undefined
   /** See `RunOptions.hasEarlierDefaults`. */
   readonly hasEarlierDefaults?: boolean | undefined
+  /** With false, Maelstrom nodes get Maelstrom's own verdict. */
+  readonly strict?: boolean | undefined
   /** Whether `splitbrain top` may attach. Defaults to true. */
   readonly attach?: boolean
   readonly course?: Course
@@ -68,7 +70,7 @@ export function runOptionsOf(
   const given = Object.entries({ ...request.settings, ...settingsOfApp(request.app) }).map(
     ([name, value]): SettingChange => ({ name, value }),
   )
-  given.unshift(...earlierSettings(mode, request.hasEarlierDefaults))
+  given.unshift(...earlierSettings(mode, request.hasEarlierDefaults), ...strictSettings(mode, request.strict))
   if (request.nodes !== undefined) given.push({ name: 'nodes', value: String(request.nodes) })
   if (request.seed !== undefined) given.push({ name: 'seed', value: String(request.seed) })
   return {

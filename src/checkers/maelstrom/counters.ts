@@ -61,7 +61,7 @@ export const checkCounter: WorkloadChecker = (history) => {
   const early = judgeEarlyReads(earlierReads, adds)
   return {
     verdict: verdict(),
-    unjudgedGaps: early.verdict === 'unknown' ? [early.why] : [],
+    leftOut: early.verdict === 'unknown' ? [early.why] : [],
     gaps: [
       early.verdict === 'invalid' ? { why: early.why, witness: early.witness } : null,
       errors.length > 0 ? null : findDisagreement(finalReads),

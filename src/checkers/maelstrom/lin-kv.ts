@@ -73,12 +73,12 @@ export const checkLinKv: WorkloadChecker = (history, { limits }) => {
   const failures = keys.filter(({ verdict }) => verdict === 'invalid')
   const worst = failures[0] ?? keys.find(({ verdict }) => verdict === 'unknown')
   const gaps: Gap[] = []
-  const unjudgedGaps: string[] = []
+  const leftOut: string[] = []
   for (const { ofKey } of worst === undefined ? keys : []) {
     if (ofKey.every((operation) => strictReading(operation) === maelstromReading(operation))) continue
     const { verdict, why, witness } = checkRegister(ofKey, strictReading, remaining())
     if (verdict === 'unknown')
-      unjudgedGaps.push(`replies with error 20 (key does not exist) or 22 (precondition failed) could not be checked on ${why}`)
+      leftOut.push(`replies with error 20 (key does not exist) or 22 (precondition failed) could not be checked on ${why}`)
     if (verdict !== 'invalid') continue
     gaps.push({
       why: `a node wrongly answered with null, error 20 (key does not exist) or error 22 (precondition failed): ${why}`,
@@ -87,6 +87,9 @@ export const checkLinKv: WorkloadChecker = (history, { limits }) => {
     break
   }
   const reads = operations.filter(({ f }) => f === 'read')
+  const hasAnsweredRead = reads.some((read) => strictReading(read) !== 'ignored' && read.outcome !== 'info')
+  const isReadByCas = reads.length === 0 && operations.some(({ f, outcome }) => f === 'cas' && outcome === 'ok')
+  if (!hasAnsweredRead && !isReadByCas) leftOut.push('no read was answered')
   const summary = `${plural(operations.length, 'operation')} on ${plural(keys.length, 'key')} behaved as if each key were on only one server`
   return {
     verdict:
@@ -94,12 +97,7 @@ export const checkLinKv: WorkloadChecker = (history, { limits }) => {
         ? judge('valid', summary)
         : { ...judge(worst.verdict, { why: worst.why, witness: worst.witness }), key: worst.key },
     gaps,
-    unjudgedGaps,
-    leftOut:
-      reads.every((read) => strictReading(read) === 'ignored' || read.outcome === 'info') &&
-      (reads.length > 0 || !operations.some(({ f, outcome }) => f === 'cas' && outcome === 'ok'))
-        ? ['no read was answered']
-        : [],
+    leftOut,
     results: {
       results: new Map(keys.map(({ key, verdict }) => [keyAsEdn(key), keyResultAsEdn(verdict)])),
       failures: failures.map(({ key }) => keyAsEdn(key)),

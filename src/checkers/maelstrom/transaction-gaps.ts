@@ -25,11 +25,16 @@ interface ExternalRead {
   readonly writer: HistoryOperation | undefined
 }
 
+/** A read that did not return `write`, which another node had acknowledged before. */
+interface MissedWrite extends Omit<ExternalRead, 'writer'> {
+  readonly write: HistoryOperation
+}
+
 export function findTransactionGaps(
   operations: readonly HistoryOperation[],
   kind: TransactionKind,
   options: WorkloadCheckOptions,
-): { gaps: Gap[]; unjudgedGaps: string[] } {
+): { gaps: Gap[]; leftOut: string[] } {
   const writers = new Map<string, HistoryOperation>()
   for (const operation of operations) {
     for (const [f, key = null, value = null] of stepsOf(operation.invoke.value)) if (f !== 'r') writers.set(writeId(key, value), operation)
@@ -38,9 +43,9 @@ export function findTransactionGaps(
   const reads = acknowledged.flatMap((reader) => externalReads(reader, kind, writers))
   const registerGaps = kind === 'rw-register' ? [findUnwrittenValue(acknowledged, writers), findDirtyWrite(reads)] : []
   const hasOneNode = options.nodes?.length === 1 && new Set(acknowledged.map(recordedNodeOf)).size === 1
-  if (kind === 'rw-register' && hasOneNode) registerGaps.push(findStaleRead(acknowledged, writers))
-  const { gap: isolatedNode, unjudgedGaps } = checkReplication(acknowledged, reads, options)
-  return { gaps: [findChangedReply(acknowledged), ...registerGaps, isolatedNode].filter((gap) => gap !== null), unjudgedGaps }
+  const staleRead = hasOneNode ? findStaleRead(acknowledged, kind, writers) : null
+  const { gap: isolatedNode, leftOut } = checkReplication(acknowledged, reads, options)
+  return { gaps: [findChangedReply(acknowledged), ...registerGaps, staleRead, isolatedNode].filter((gap) => gap !== null), leftOut }
 }
 
 function stepsOf(value: unknown): Step[] {
@@ -51,13 +56,18 @@ function writeId(key: Json, value: Json): string {
   return `${canonicalKey(key)} ${canonicalKey(value)}`
 }
 
+/** Returns the value of a register, or the last element of a list. */
+function newestValue(read: Json, kind: TransactionKind): Json {
+  return kind === 'list-append' && isList(read) ? (read.at(-1) ?? null) : read
+}
+
 function externalReads(reader: HistoryOperation, kind: TransactionKind, writers: ReadonlyMap<string, HistoryOperation>): ExternalRead[] {
   const written = new Set<string>()
   const reads: ExternalRead[] = []
   for (const [f, key = null, read = null] of stepsOf(reader.completion?.value)) {
     if (f !== 'r') written.add(canonicalKey(key))
     else if (!written.has(canonicalKey(key))) {
-      const value = kind === 'list-append' && isList(read) ? (read.at(-1) ?? null) : read
+      const value = newestValue(read, kind)
       reads.push({ reader, key, value, writer: writers.get(writeId(key, value)) })
     }
   }
@@ -93,7 +103,11 @@ function findUnwrittenValue(acknowledged: readonly HistoryOperation[], writers: 
  * Finds a read that returned nothing, or a value that had been replaced, after a write of its own
  * transaction or an acknowledged one. Weak models allow this for replicas, but a single node has none.
  */
-function findStaleRead(acknowledged: readonly HistoryOperation[], writers: ReadonlyMap<string, HistoryOperation>): Gap | null {
+function findStaleRead(
+  acknowledged: readonly HistoryOperation[],
+  kind: TransactionKind,
+  writers: ReadonlyMap<string, HistoryOperation>,
+): Gap | null {
   const byEnd = acknowledged.toSorted((a, b) => a.end - b.end)
   /** For each key: of the writers that have ended, the one that began last. */
   const newest = new Map<string, HistoryOperation>()
@@ -106,15 +120,16 @@ function findStaleRead(acknowledged: readonly HistoryOperation[], writers: Reado
       }
     }
     const written = new Set<string>()
-    for (const [f, key = null, value = null] of stepsOf(reader.completion?.value)) {
+    for (const [f, key = null, returned = null] of stepsOf(reader.completion?.value)) {
       const name = canonicalKey(key)
       if (f !== 'r') written.add(name)
       const latest = written.has(name) ? reader : newest.get(name)
       if (f !== 'r' || latest === undefined) continue
+      const value = newestValue(returned, kind)
       const source = writers.get(writeId(key, value))
       const isReplaced = source?.outcome === 'ok' && source.end < latest.begin
       if (value !== null && !isReplaced) continue
-      const read = `${clientNameOf(reader.invoke)} read ${showJson(value)} from key ${showJson(key)}`
+      const read = `${clientNameOf(reader.invoke)} read ${showJson(returned)} from key ${showJson(key)}`
       if (latest === reader) return finding(`${read}, although the same transaction had written a newer value`, source, reader)
       return finding(
         `${read}, although the cluster has only one node, which had already acknowledged a newer value`,
@@ -169,7 +184,7 @@ function checkReplication(
   acknowledged: readonly HistoryOperation[],
   reads: readonly ExternalRead[],
   { faultPeriods = [], latencyMs = 0 }: WorkloadCheckOptions,
-): { gap: Gap | null; unjudgedGaps: string[] } {
+): { gap: Gap | null; leftOut: string[] } {
   const delayNs = MIN_REPLICATION_DELAY_NS + LATENCIES_TO_REPLICATE * latencyMs * 1e6
   const faultFreePeriod = numberFaultFreePeriods(acknowledged, faultPeriods)
   /** The first write through each node, by fault-free period and key. */
@@ -189,22 +204,26 @@ function checkReplication(
   for (const [node, own] of groupBy(reads, ({ reader }) => recordedNodeOf(reader))) {
     if (node === undefined || [...writingNodes].every((other) => other === node)) continue
     if (own.some(({ writer }) => writer !== undefined && recordedNodeOf(writer) !== node)) continue
-    const missed = own.flatMap(({ reader, key, value }) => {
-      const writes = firstWrites.get(writeId(key, faultFreePeriod.get(reader) ?? null)) ?? []
-      const isOld = ({ completion }: HistoryOperation): boolean => completion !== null && reader.invoke.time - completion.time >= delayNs
-      const [, write] = [...writes].find(([other, operation]) => other !== node && isOld(operation)) ?? []
-      return write === undefined ? [] : [{ reader, key, value, write }]
-    })
+    const missesAfter = (ageNs: number): MissedWrite[] =>
+      own.flatMap(({ reader, key, value }) => {
+        const writes = firstWrites.get(writeId(key, faultFreePeriod.get(reader) ?? null)) ?? []
+        const isOld = ({ completion }: HistoryOperation): boolean => completion !== null && reader.invoke.time - completion.time >= ageNs
+        const [, write] = [...writes].find(([other, operation]) => other !== node && isOld(operation)) ?? []
+        return write === undefined ? [] : [{ reader, key, value, write }]
+      })
+    // A node that has missed no write gives no reason for doubt.
+    if (missesAfter(0).length === 0) continue
+    const missed = missesAfter(delayNs)
     const example = missed.findLast(({ value }) => value === null) ?? missed.at(-1)
     if (example === undefined || missed.length < MIN_MISSED_READS) {
       unjudged.push(node)
       continue
     }
     const why = `${node} never returned a value that was written through another node, although ${missed.length} of its reads came at least one second after such a write, for example for key ${showJson(example.key)}: the nodes do not seem to replicate`
-    return { gap: { why, witness: witnessOf([example.write, example.reader]), missed: true }, unjudgedGaps: [] }
+    return { gap: { why, witness: witnessOf([example.write, example.reader]), missed: true }, leftOut: [] }
   }
   const clause = `${unjudged.join(' ')} never returned another node's write, but there were too few fault-free reads to judge replication`
-  return { gap: null, unjudgedGaps: unjudged.length === 0 ? [] : [clause] }
+  return { gap: null, leftOut: unjudged.length === 0 ? [] : [clause] }
 }
 
 /** Gives each operation that began while no fault was in force the number of faults before it. `operations` are in the order of their starts. */

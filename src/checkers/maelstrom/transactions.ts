@@ -17,7 +17,7 @@ function transactionChecker(kind: TransactionKind): WorkloadChecker {
   return (history, checkOptions) => {
     const { consistencyModels, limits } = checkOptions
     const { operations, judge } = workloadOperations(history)
-    const { gaps, unjudgedGaps } = findTransactionGaps(operations, kind, checkOptions)
+    const { gaps, leftOut } = findTransactionGaps(operations, kind, checkOptions)
     const options = { kind, models: consistencyModels, limits, matchesElle: true }
     try {
       const result =
@@ -25,7 +25,7 @@ function transactionChecker(kind: TransactionKind): WorkloadChecker {
           ? checkTransactions(history, options)
           : checkRegisters(history, operations, { ...options, ...REGISTER_OPTIONS }, gaps)
       if (result.verdict.verdict !== 'invalid' && gaps.length === 0) gaps.push(...findBeyondElle(history, options))
-      return { verdict: result.verdict, gaps, unjudgedGaps, results: resultsOf(result, history) }
+      return { verdict: result.verdict, gaps, leftOut, results: resultsOf(result, history) }
     } catch (error) {
       // A node's reply, or a transaction typed at the prompt, can repeat a write or lack a key.
       if (!(error instanceof BadHistory)) throw error

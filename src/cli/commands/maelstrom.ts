@@ -43,7 +43,7 @@ export async function maelstromCommand(baseContext: CliContext, argv: readonly s
     code = await withStopSignal(context, (signal) => runPlan(plan, context, output, signal))
   })
   analyze.action(async (folder: string, changes: Partial<TestOptions>) => {
-    const validity = await analyseStoredRun(folder, changes, output)
+    const validity = await analyseStoredRun(folder, { strict: true, ...changes }, output)
     output.print(LAST_LINES[validity])
     code = EXIT_CODES[validity]
   })
@@ -116,10 +116,10 @@ function challengeLines(options: TestOptions, outcome: Extract<TestOutcome, { an
   if (challenge === undefined) return []
   const name = `Challenge ${options.challenge} (${challenge.title})`
   const open = outcome.analysis.checks.filter(({ verdict }) => verdict.verdict !== 'valid')
-  // The lab's own lag, or partitions without effect, say nothing against the nodes.
-  if (outcome.ending === 'unknown' && open.every((check) => check.name === 'challenge' || check.name === 'partitions'))
-    return [`${name} has no verdict, for the reason above. Run it again.`]
-  if (outcome.ending !== 'valid') return [`${name} did not pass.`]
+  // The lab's own lag says nothing against the nodes.
+  const advice = open.every((check) => check.name === 'challenge') ? ' Run it again.' : ''
+  if (outcome.ending === 'unknown') return [`${name} has no verdict, for the reason above.${advice}`]
+  if (outcome.ending === 'invalid') return [`${name} did not pass.`]
   const verdict =
     overridden.length === 0 ? `${name} passed.` : `${name} cannot count as passed, because you changed ${overridden.join(' and ')}.`
   const { improvesOn } = challenge

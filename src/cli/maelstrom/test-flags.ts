@@ -35,7 +35,7 @@ export interface MaelstromFlags {
   readonly loggingJson?: true
   readonly challenge?: string
   readonly seed?: string
-  readonly strict?: true
+  readonly strict?: boolean
   readonly initTimeout: number
 }
 
@@ -43,6 +43,9 @@ const DAY_S = 86_400
 /** About 23 days, which a Node.js timer can still wait. */
 const MAX_TIME_LIMIT_S = 2_000_000
 const MAX_LATENCY_MS = 3_600_000
+
+const STRICT_HELP = 'fail the run on errors that Maelstrom tolerates; this is the default'
+const NO_STRICT_HELP = "give Maelstrom's own verdict"
 
 const HELP = `
 Other arguments, and everything after --, are passed to the node.
@@ -69,7 +72,8 @@ export function addMaelstromCommands(program: Command): { test: Command; analyze
     .option('--consistency-models <names>', 'in transaction workloads, check these models instead, comma-separated', (text) =>
       splitList(parseModels(text)),
     )
-    .option('--strict', 'fail the run on errors that Maelstrom tolerates')
+    .option('--strict', STRICT_HELP)
+    .option('--no-strict', NO_STRICT_HELP)
   return { test, analyze }
 }
 
@@ -126,7 +130,8 @@ export function addMaelstromTestFlags(command: Command): Command {
       ]),
     )
     .option('--seed <n>', 'repeat the operations and the schedule of faults of an earlier run (default: random)', parseSeedFlag)
-    .option('--strict', 'fail the run on errors that Maelstrom tolerates, instead of giving a warning')
+    .option('--strict', STRICT_HELP)
+    .option('--no-strict', NO_STRICT_HELP)
     .option(
       '--init-timeout <seconds>',
       'how long a node may take to answer the "init" message',

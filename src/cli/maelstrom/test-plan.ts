@@ -75,7 +75,7 @@ function optionsOf(flags: MaelstromFlags, args: readonly string[], seed: number)
     logNetRecv: flags.logNetRecv === true,
     loggingJson: flags.loggingJson === true,
     seed,
-    strict: flags.strict === true,
+    strict: flags.strict ?? true,
     initTimeoutS: flags.initTimeout,
     challenge: flags.challenge ?? null,
     limits: null,

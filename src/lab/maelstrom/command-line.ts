@@ -34,6 +34,6 @@ export function commandLineOf(test: TestOptions): string {
   const isNeeded = (name: string): boolean =>
     overridden === undefined || CHALLENGE_FLAGS.includes(name) || overridden.includes(name.startsWith('node') ? '--node' : `--${name}`)
   const words = Object.entries(flags).flatMap(([name, value]) => (value === false || !isNeeded(name) ? [] : [`--${name}`, String(value)]))
-  const rest = [...(test.strict ? ['--strict'] : []), ...(args.length > 0 ? ['--', ...args] : [])]
+  const rest = [...(test.strict ? [] : ['--no-strict']), ...(args.length > 0 ? ['--', ...args] : [])]
   return `splitbrain maelstrom test ${[...words, ...rest].map(shellQuote).join(' ')}`
 }

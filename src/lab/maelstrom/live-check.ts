@@ -1,6 +1,5 @@
 /** The check `workload` of a live lab: runs the workload's final phase on every node, then its checker in the checker thread. */
 import type { Verdict } from '../../checkers/checker.ts'
-import { withLeftOut } from '../../checkers/scope.ts'
 import { routerOf } from '../../drivers/maelstrom/driver.ts'
 import { completionOf, requestOf } from '../../drivers/maelstrom/operation-sources.ts'
 import type { EventColumns } from '../../history/event-columns.ts'
@@ -75,8 +74,7 @@ function withUnreadNodes(run: Run, checked: TimedVerdict): TimedVerdict {
   const down = run.views().flatMap(({ id, state }) => (state === 'live' ? [] : [id]))
   if (down.length === 0) return checked
   const notes = [`the final reads left out the nodes that are down: ${down.join(' ')}`]
-  const { isStrict } = parseMaelstromOptions(run.settings)
-  return { ...checked, verdict: withLeftOut({ ...checked.verdict, notes }, isStrict ? [`${down.join(' ')} could not be read`] : []) }
+  return { ...checked, verdict: { ...checked.verdict, notes } }
 }
 
 /** A node that is cut off may rightly lack a value, so no fault is certain until the network has healed. */
@@ -99,7 +97,10 @@ async function judge(run: Run, finalFromNs: number): Promise<TimedVerdict> {
   // The prompt's faults overlap in many ways, so all the time from the first to the last counts as one fault.
   const faults = run.history.recorder.faults()
   const toNs = run.faults().length > 0 ? atNs : (faults.at(-1)?.time ?? 0)
-  const workload = { consistencyModels, isStrict, finalFromNs, latencyMs, faultPeriods: [{ fromNs: faults[0]?.time ?? 0, toNs }] }
+  const faultPeriods = [{ fromNs: faults[0]?.time ?? 0, toNs }]
+  // A lab need not send a request to each node of a larger cluster. A single node is named, since it may return no stale value.
+  const { ids } = run.cluster
+  const workload = { consistencyModels, isStrict, finalFromNs, latencyMs, faultPeriods, ...(ids.length === 1 && { nodes: ids }) }
   return { atNs, verdict: await checkInThread({ path, bytes, checker, limits: CHECK_LIMITS, workload }) }
 }
 

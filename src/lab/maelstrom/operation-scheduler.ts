@@ -1,5 +1,5 @@
 /** Hands a workload's operations to the workers at the requested rate, and runs the final phase. */
-import type { Completion, Generator, Round, WorkloadOperation } from '../../modes/maelstrom/workloads/types.ts'
+import type { Completion, Generator, Rounds, WorkloadOperation } from '../../modes/maelstrom/workloads/types.ts'
 import { seededRandom } from '../../protocol/random.ts'
 import { abortableDelay } from '../commands/command-context.ts'
 import type { TestOptions } from './test-options.ts'
@@ -27,8 +27,13 @@ export interface SchedulerCounts {
 const MAX_WORKER_WAIT_MS = 50
 /** How soon the generator is asked again after it had no operation for any idle worker. */
 const RETRY_MS = 10
-/** No round starts after this time, so that a silent node costs one timeout and not one for each round. */
-const MAX_ROUNDS_MS = 5000
+/**
+ * No round starts after this time, so that a silent node does not cost a timeout for each round. It is as long as Maelstrom's wait for
+ * recovery, since the nodes may first have to elect a leader.
+ */
+const MAX_ROUNDS_MS = 10_000
+/** The pause after a round in which no operation succeeded. */
+const FAILED_ROUND_PAUSE_MS = 100
 
 /** Runs operations until the time limit, with gaps uniform between 0 and 2/rate. Resolves when the last one has ended. */
 export async function runMainPhase(
@@ -87,15 +92,19 @@ export async function runMainPhase(
 }
 
 /** Runs the rounds one after the other, and the operations of each concurrently. */
-export async function runRounds({ generator, invoke, signal }: Workers, rounds: Iterable<Round> = []): Promise<void> {
+export async function runRounds({ generator, invoke, signal }: Workers, rounds: Rounds | undefined): Promise<void> {
+  if (rounds === undefined) return
   const endMs = performance.now() + MAX_ROUNDS_MS
-  for (const round of rounds) {
-    if (signal.aborted || performance.now() >= endMs) return
-    const running = [...round].map(async ([worker, operation]) => {
+  let round = rounds.next()
+  while (round.done !== true && !signal.aborted && performance.now() < endMs) {
+    const running = [...round.value].map(async ([worker, operation]) => {
       const completion = await invoke(worker, operation)
       generator.onCompletion?.(worker, operation, completion)
+      return completion.type
     })
-    await Promise.all(running)
+    const isServed = (await Promise.all(running)).includes('ok')
+    if (!isServed) await abortableDelay(FAILED_ROUND_PAUSE_MS, signal)
+    round = rounds.next(isServed)
   }
 }
 

@@ -31,6 +31,7 @@ export interface TestOptions extends WorkloadOptions {
   readonly logNetRecv: boolean
   readonly loggingJson: boolean
   readonly seed: number
+  /** If false, the verdict is Maelstrom's own. */
   readonly strict: boolean
   readonly initTimeoutS: number
   /** The step of Gossip Glomers that this run belongs to, such as `3d`. */
@@ -38,9 +39,4 @@ export interface TestOptions extends WorkloadOptions {
   /** The flags with which the user overrode the challenge's own, such as `--rate`. Absent in runs of older versions. */
   readonly overridden?: readonly string[]
   readonly limits: FigureLimits | null
-}
-
-/** Whether a run passes only if all of it was judged. Any other run gets Maelstrom's verdict, with warnings. */
-export function needsFullJudgement({ strict, challenge }: TestOptions): boolean {
-  return strict || challenge !== null
 }

@@ -1,4 +1,4 @@
-/** Drives an open run through the phases of a Maelstrom test: operations under faults, then recovery and the final operations. */
+/** Drives an open run through the phases of a Maelstrom test: operations under faults, then the extra requests, recovery and the final operations. */
 import { completionOf, requestOf } from '../../drivers/maelstrom/operation-sources.ts'
 import type { Workload } from '../../modes/maelstrom/workloads/types.ts'
 import { seededRandom } from '../../protocol/random.ts'
@@ -7,18 +7,25 @@ import type { Run } from '../run/run.ts'
 import { endAllFaults, runNemesis } from './nemesis/nemesis.ts'
 import { type Invoke, runFinalPhase, runMainPhase, runRounds } from './operation-scheduler.ts'
 import { measurePace, type Pace } from './pace.ts'
-import type { MalformedReplies } from './results/test-record.ts'
+import type { MalformedReplies, Period } from './results/test-record.ts'
 import type { TestOptions } from './test-options.ts'
 
 /** The time between the end of all faults and the final operations. Maelstrom waits this long even if there were no faults. */
 export const RECOVERY_S = 10
 const DEFAULT_TIMEOUT_MS = 5_000
 
+/** With fewer workers than nodes, each remaining node gets a worker too, which sends only the extra requests and the final operations. */
+export function workerCountOf({ concurrency, nodes }: TestOptions): number {
+  return Math.max(concurrency, nodes.length)
+}
+
 export class TestPhases {
   /** The time of the first operation, in nanoseconds since the run began. */
   startNs = 0
   /** Set when the time limit has passed. */
   pace: Pace | undefined
+  /** Set when the extra requests have ended. */
+  extraRequests: Period | undefined
   readonly malformed = new Map<string, MalformedReplies>()
   readonly #run: Run
   readonly #options: TestOptions
@@ -55,19 +62,23 @@ export class TestPhases {
     }
     // The nemesis starts first, so that a partition at time 0 is in force for the first operation.
     await Promise.all([runNemesis(run, options, signal).catch(stopOthers), runRequests().catch(stopOthers)])
-    const rounds = options.strict && options.rate > 0 ? generator.strictRounds : undefined
-    const needsRecovery = generator.finalPhase !== undefined || rounds?.afterRecovery !== undefined
-    if (signal.aborted || (rounds === undefined && !needsRecovery)) return
+    if (signal.aborted) return
     await endAllFaults(run, options)
+    // A rate of 0 asks for no requests.
+    const rounds = options.rate > 0 ? generator.extraRounds : undefined
+    const fromNs = run.clock.nowNs()
     await runRounds(workers, rounds?.beforeRecovery())
-    if (!needsRecovery) return
+    if (generator.finalPhase !== undefined || rounds?.afterRecovery !== undefined) await this.#waitForRecovery(signal)
+    await runRounds(workers, rounds?.afterRecovery?.())
+    this.extraRequests = { fromNs, toNs: run.clock.nowNs() }
+    await runFinalPhase(workers, workerCountOf(options))
+  }
+
+  async #waitForRecovery(signal: AbortSignal): Promise<void> {
     this.#begin('waiting for recovery', RECOVERY_S)
     // The wait has short steps, so that a stall of the lab, in which no message travels, does not use it up.
     for (let step = 0; step < RECOVERY_S * 2 && !signal.aborted; step++) await abortableDelay(500, signal)
-    if (signal.aborted) return
-    this.#begin('final operations', 0)
-    await runRounds(workers, rounds?.afterRecovery?.())
-    await runFinalPhase(workers, options.concurrency)
+    if (!signal.aborted) this.#begin('final operations', 0)
   }
 
   #begin(name: string, seconds: number): void {
@@ -78,7 +89,7 @@ export class TestPhases {
   /** Opens a client for each worker: worker i is the client `ci`, and sends to node i mod N. */
   async #openClients(workload: Workload, signal: AbortSignal): Promise<Invoke> {
     const { ids } = this.#run.cluster
-    const clients = await Promise.all(Array.from({ length: this.#options.concurrency }, (_, worker) => this.#run.client(`c${worker}`)))
+    const clients = await Promise.all(Array.from({ length: workerCountOf(this.#options) }, (_, worker) => this.#run.client(`c${worker}`)))
     const timeoutMs = workload.timeoutMs?.(this.#options) ?? DEFAULT_TIMEOUT_MS
     signal.addEventListener('abort', () => clients.map((client) => client.giveUp()), { once: true })
     return async (worker, operation) => {

@@ -28,7 +28,7 @@ import { makeStoreFolder, writeStoreFile } from './results/store-folder.ts'
 import { readTestRecord, TEST_RECORD_FILE, type TestRecord } from './results/test-record.ts'
 import { TestLog, type TestOutput } from './test-log.ts'
 import type { TestOptions } from './test-options.ts'
-import { TestPhases } from './test-phases.ts'
+import { TestPhases, workerCountOf } from './test-phases.ts'
 import { runOptionsOfTest } from './test-settings.ts'
 import { evidenceEvent, findEvidence } from './violation-evidence.ts'
 
@@ -170,7 +170,7 @@ async function drive(run: Run, router: Router, options: TestOptions, { folder, l
   const events: HistoryEvent[] = []
   const { recorder } = run.history
   recorder.listen((event) => recorder.full || events.push(event))
-  recorder.numberProcessesByWorker(options.concurrency)
+  recorder.numberProcessesByWorker(workerCountOf(options))
   const phases = new TestPhases(run, options)
   const stop = new AbortController()
   let historyFiles = new HistoryFiles(folder, 0)
@@ -238,6 +238,7 @@ async function drive(run: Run, router: Router, options: TestOptions, { folder, l
     options,
     incomplete: aborted ? (messageOf(reason).split('\n')[0] ?? '') : overflow,
     startNs: phases.startNs,
+    ...(phases.extraRequests !== undefined && { extraRequests: phases.extraRequests }),
     net: {
       clients: { sent: clients.sendCount, received: clients.recvCount },
       servers: { sent: servers.sendCount, received: servers.recvCount },
@@ -260,6 +261,6 @@ function report(log: TestLog, output: TestOutput, results: string, analysis: Ana
   log.record(results)
   output.print('')
   for (const line of quoteLogs(record)) log.info(line)
-  for (const warning of warningsOf(analysis, record)) log.warn(warning)
+  for (const warning of warningsOf(record)) log.warn(warning)
   for (const line of explainChecks(analysis, record, evidence)) log.info(line)
 }

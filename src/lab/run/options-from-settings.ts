@@ -40,6 +40,11 @@ export function earlierSettings(mode: Mode, hasEarlierDefaults: boolean | undefi
   return hasEarlierDefaults === true ? Object.entries(earlierDefaultsOf(mode)).map(([name, value]) => ({ name, value })) : []
 }
 
+/** Maelstrom mode holds strictness as a setting, since its check depends on it. `strict` is the flag or option that the user gave, if any. */
+export function strictSettings(mode: Mode, strict: boolean | undefined): readonly SettingChange[] {
+  return mode.driver === 'maelstrom' && strict !== undefined ? [{ name: 'strict', value: strict ? 'on' : 'off' }] : []
+}
+
 /** An application runs in the folder from which it was named. That is recorded as a path, so that `reset` and `save` keep it. */
 function withAppFolder(mode: Mode, typed: readonly SettingChange[]): readonly SettingChange[] {
   const isNamed = mode.driver !== undefined && typed.some(({ name, value }) => name === 'app' && value !== 'none')

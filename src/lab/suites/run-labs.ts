@@ -20,7 +20,7 @@ import type { Course, LabFileRequest } from '../injected-services.ts'
 import { type RecordedAnswer, updateAnswers } from '../language/answers/answer-update.ts'
 import type { LabRun } from '../language/lab-file/lab-file-types.ts'
 import { labComputer } from '../run/host/lab-computer.ts'
-import { earlierSettings, optionsFromSettings } from '../run/options-from-settings.ts'
+import { earlierSettings, optionsFromSettings, strictSettings } from '../run/options-from-settings.ts'
 import { markAsLatest, releaseRunFolder, removeRunFolder } from '../run/recording/run-folder.ts'
 import type { RunOptions } from '../run/run-options.ts'
 import { UsageError } from '../usage-error.ts'
@@ -332,7 +332,9 @@ export function runOptionsForLab(
     course,
     labDir = labFolderOf(source.file),
     hasEarlierDefaults,
+    strict,
   }: Pick<RunLabsRequest, 'labDir' | 'seed' | 'bin' | 'binModes' | 'patience' | 'realTime' | 'baseDir' | 'holdFolders' | 'course'> &
+    Pick<RunLabsRequest, 'strict'> &
     Pick<RunOptions, 'hasEarlierDefaults'>,
 ): RunOptions {
   const mode = modeOf(source, labRun)
@@ -350,7 +352,7 @@ export function runOptionsForLab(
   const earlier = earlierSettings(mode, hasEarlierDefaults || labRun.challenge !== undefined)
   try {
     return {
-      ...optionsFromSettings(mode, [...earlier, ...labRun.given, ...ofFlags], labDir),
+      ...optionsFromSettings(mode, [...earlier, ...labRun.given, ...ofFlags, ...strictSettings(mode, strict)], labDir),
       hasEarlierDefaults,
       labDir,
       labCommands: labRun.parts.flatMap((part) => (part.kind === 'lab' ? part.steps.map(({ command }) => command.text) : [])),

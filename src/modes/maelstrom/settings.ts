@@ -87,8 +87,8 @@ const SPECS: readonly Omit<SettingSpec, 'live'>[] = [
   {
     name: 'strict',
     kind: 'on-off',
-    defaultValue: 'off',
-    help: 'whether an error that Maelstrom tolerates fails the check (on) or is only reported (off)',
+    defaultValue: 'on',
+    help: "whether an error that Maelstrom tolerates fails the check (on), or the verdict is Maelstrom's own (off)",
   },
   {
     name: 'final-wait',

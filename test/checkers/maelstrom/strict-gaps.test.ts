@@ -38,6 +38,13 @@ test.each<[string, Operation[], number]>([
   expect(check('txn-rw-register', operations, ['n0', 'n1']).gaps).toEqual([])
 })
 
+test('a single node must return what was appended, whatever the model', () => {
+  const append: Operation = { f: 'txn', value: [['append', 0, 1]] }
+  const readList = (list: number[]): Operation => ({ f: 'txn', value: [['r', 0, null]], reply: [['r', 0, list]] })
+  expect(check('txn-list-append', [append, readList([])]).gaps).toHaveLength(1)
+  expect(check('txn-list-append', [append, readList([1])]).gaps).toEqual([])
+})
+
 const send = (message: number): Operation => ({ f: 'send', value: [['send', 'k', message]], reply: [['send', 'k', [5, message]]] })
 const commit: Operation = { f: 'poll', value: [['poll']], reply: [['poll', { k: [[5, 1]] }]] }
 const list = (node: string, k?: number): Operation => ({ f: 'assign', value: ['k'], node, facts: { committed: JSON.stringify({ k }) } })
@@ -59,8 +66,8 @@ test('a commit cannot be listed before its message is sent', () => {
 
 test('commits are not judged if every listing fails', () => {
   const refused: Operation = { ...list('n0'), type: 'fail' }
-  expect(check('kafka', [refused, { f: 'assign', value: ['k'], final: true }]).unjudgedGaps).toHaveLength(1)
-  expect(check('kafka', [refused, list('n0')]).unjudgedGaps).toEqual([])
+  expect(check('kafka', [refused, { f: 'assign', value: ['k'], final: true }]).leftOut).toHaveLength(1)
+  expect(check('kafka', [refused, list('n0')]).leftOut).toEqual([])
 })
 
 const add: Operation = { f: 'add', value: 2 }
@@ -84,6 +91,6 @@ test.each<[string, string, boolean, Operation[]]>([
 test('an early read of a counter with too many possible sums is not judged', () => {
   const adds = Array.from({ length: 12 }, (_, at): Operation => ({ f: 'add', value: 3 ** at * 2 }))
   const early: Operation = { f: 'read', value: null, reply: 3 }
-  expect(check('g-counter', [...adds.slice(0, 4), early])).toMatchObject({ gaps: [expect.anything()], unjudgedGaps: [] })
-  expect(check('g-counter', [...adds, early])).toMatchObject({ gaps: [], unjudgedGaps: [expect.anything()] })
+  expect(check('g-counter', [...adds.slice(0, 4), early])).toMatchObject({ gaps: [expect.anything()], leftOut: [] })
+  expect(check('g-counter', [...adds, early])).toMatchObject({ gaps: [], leftOut: [expect.anything()] })
 })

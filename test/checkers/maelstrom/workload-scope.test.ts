@@ -30,16 +30,23 @@ test.each([...workloads.values()])('the checker of $name knows its operations, a
 
 test('the live check is unknown if a node answered no final read', () => {
   const history = historyOf(['n0', 'broadcast', 1, 'ok'], ['n0', 'read', null, 'ok', [1], true], ['n1', 'read', null, 'fail', null, true])
-  const checker = liveChecker('broadcast', { ...OPTIONS, isStrict: false, finalFromNs: 0 })
+  const checker = liveChecker('broadcast', { ...OPTIONS, isStrict: true, finalFromNs: 0 })
   expect(checker?.check(history, OPTIONS.limits)).toMatchObject({ verdict: 'unknown', leftOut: ['n1 answered no final read'] })
   expect(checker?.check(history.slice(0, 4), OPTIONS.limits)).toMatchObject({ verdict: 'valid' })
 })
 
-test('a node need not replicate during a fault or within the latency, and the check says that it could not tell', () => {
+test('a node need not replicate during a fault or within the latency, and the check says if it could not tell', () => {
   const reads = Array.from({ length: 8 }, (): Operation => ['n1', 'txn', [['r', 0, null]], 'ok'])
   const history = historyOf(['n0', 'txn', [['w', 0, 1]], 'ok'], ...reads)
   const check = (more: object) => workloadCheckers.get('txn-rw-register')?.(history, { ...OPTIONS, ...more })
-  expect(check({})).toMatchObject({ gaps: [{ why: expect.stringContaining('do not seem to replicate') }], unjudgedGaps: [] })
-  for (const more of [{ faultPeriods: [{ fromNs: 0, toNs: 1.5e9 }] }, { latencyMs: 2000 }])
-    expect(check(more)).toMatchObject({ gaps: [], unjudgedGaps: [expect.stringContaining('n1 never returned')] })
+  expect(check({})).toMatchObject({ gaps: [{ why: expect.stringContaining('do not seem to replicate') }], leftOut: [] })
+  expect(check({ faultPeriods: [{ fromNs: 0, toNs: 1.5e9 }] })).toMatchObject({ gaps: [], leftOut: [] })
+  expect(check({ latencyMs: 2000 })).toMatchObject({ gaps: [], leftOut: [expect.stringContaining('n1 never returned')] })
+})
+
+test('an echo may stay unanswered only while its own node is down', () => {
+  const history = historyOf(['n0', 'echo', 'a', 'ok', { echo: 'a' }], ['n1', 'echo', 'b', 'info'])
+  const verdictWith = (node: string, toNs: number) =>
+    workloadCheckers.get('echo')?.(history, { ...OPTIONS, outages: [{ nodes: [node], fromNs: 0, toNs }] }).verdict.verdict
+  expect([verdictWith('n1', 2e9), verdictWith('n0', 2e9), verdictWith('n1', 0.5e9)]).toEqual(['valid', 'invalid', 'invalid'])
 })

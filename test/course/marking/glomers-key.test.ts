@@ -28,13 +28,11 @@ test('a key gives each challenge its points and the command that repeats it', ()
   ])
 })
 
-test('logs and transactions are strict unless the key says otherwise', () => {
-  const { challenges } = readGlomersKey(fileOf('challenges:\n  5a: 1\n  6a: 1\n  6c: { points: 1, strict: false, latency: 5 }'))
-  expect(challenges.map(({ words }) => words.slice(4).join(' '))).toEqual([
-    '--strict',
-    '--strict',
-    '--latency 5 --latency-dist exponential',
-  ])
+test('a challenge is strict unless the key says otherwise', () => {
+  const { challenges } = readGlomersKey(
+    fileOf('challenges:\n  3b: 1\n  6a: { points: 1, strict: true }\n  6c: { points: 1, strict: false, latency: 5 }'),
+  )
+  expect(challenges.map(({ words }) => words.slice(4).join(' '))).toEqual(['', '', '--latency 5 --latency-dist exponential --no-strict'])
 })
 
 test('a key that Windows saved reads like a clean one', () => {

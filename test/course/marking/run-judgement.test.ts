@@ -12,6 +12,7 @@ const failing = (check: string, isSafetyViolation = false): Partial<JudgedRun> =
   isSafetyViolation,
   failure: { check, isProven: true, why: 'no', lines: [] },
 })
+const UNDECIDED: Partial<JudgedRun> = { failure: { check: 'workload', isProven: false, why: 'no', lines: [] } }
 
 test.each<[string, Partial<JudgedRun>, Partial<HostConditions>, string]>([
   ['a pass on a busy machine', {}, { wait: 0.4, peakWait: 0.6 }, 'passed'],
@@ -22,6 +23,8 @@ test.each<[string, Partial<JudgedRun>, Partial<HostConditions>, string]>([
   ['a lost value after a quiet recovery', failing('workload'), { wait: 0.3 }, 'failed'],
   ['a lost value after a starved recovery', failing('workload'), { recoveryWait: 0.3 }, 'disturbed'],
   ['two equal ids on an overloaded machine', failing('workload', true), { wait: 1, peakWait: 1, recoveryWait: 1 }, 'failed'],
+  ['an undecided check on a quiet machine', UNDECIDED, {}, 'unmarkable'],
+  ['an undecided check on a busy machine', UNDECIDED, { wait: 0.4 }, 'disturbed'],
   ['a timeout on a quiet machine', failing('availability'), {}, 'failed'],
   ['a timeout after a stall', failing('availability'), { longestStallMs: 900 }, 'disturbed'],
   ['a missed latency in a lab that lagged', { ...failing('challenge'), hasLimits: true, labFaults: ['it lagged'] }, {}, 'disturbed'],

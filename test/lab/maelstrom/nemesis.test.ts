@@ -37,6 +37,14 @@ describe('fault schedule', () => {
     expect(new Set(steps.flatMap(({ action }) => ('shape' in action ? [action.shape.kind] : [])))).toEqual(new Set(PARTITION_KINDS))
   })
 
+  it.each([2, 3, 5])('begins with a partition that cuts a link of %i nodes for 5 s, on every seed', (count) => {
+    for (let seed = 0; seed < 100; seed++) {
+      const [first, second] = faultSchedule({ ...options, nodes: nodeIds(count), nemesisIntervalS: 10, timeLimitS: 30, seed })
+      expect(first?.action.kind === 'partition' && first.action.shape.blocked.size).toBeGreaterThan(0)
+      expect(second?.atMs).toBeGreaterThanOrEqual(5_000)
+    }
+  })
+
   it('depends only on the seed', () => {
     expect([...faultSchedule(options)]).toEqual([...faultSchedule(options)])
     expect([...faultSchedule(options)]).not.toEqual([...faultSchedule({ ...options, seed: 8 })])

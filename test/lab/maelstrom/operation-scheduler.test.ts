@@ -53,9 +53,9 @@ describe('operation scheduler', () => {
     const round = new Map([0, 1].map((worker) => [worker, { f: 'echo', value: null }]))
     const started = await record(
       () => 3000,
-      (workers) => runRounds(workers, [round, round, round]),
+      (workers) => runRounds(workers, Array(6).fill(round).values()),
     )
-    expect(started.map(({ atMs }) => atMs)).toEqual([0, 0, 3000, 3000])
+    expect(started.map(({ atMs }) => atMs)).toEqual([0, 0, 3000, 3000, 6000, 6000, 9000, 9000])
   })
 
   it('runs the final operations on every worker, with their pauses', async () => {

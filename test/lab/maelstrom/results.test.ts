@@ -86,7 +86,7 @@ describe('the options of maelstrom test', () => {
   })
 
   it('are repeated by the printed command', () => {
-    const options = optionsOf('-w kafka --node-count 2 --rate 0.5 --latency 5 --nemesis kill,partition --key-count 3 --strict word')
+    const options = optionsOf('-w kafka --node-count 2 --rate 0.5 --latency 5 --nemesis kill,partition --key-count 3 --no-strict word')
     expect(optionsOf(commandLineOf(options).replace(/^.* test /, ''))).toEqual(options)
   })
 })
@@ -132,7 +132,7 @@ describe("the lab's own pace", () => {
     const record = { ...recordOf('--challenge 3d'), options: { ...optionsOf('--challenge 3d'), limits }, pace: { ...calm, ...change } }
     const analysis = analyse(history, record)
     expect(analysis.checks.at(-1)?.verdict.verdict).toBe(verdict)
-    expect(warningsOf(analysis, record)).toEqual(warning === null ? [] : [expect.stringContaining(warning)])
+    expect(warningsOf(record)).toEqual(warning === null ? [] : [expect.stringContaining(warning)])
   })
 })
 
@@ -159,12 +159,37 @@ describe('the analysis of a run', () => {
     expect(analyse(ids, recordOf('-w unique-ids', 'interrupted')).validity).toBe('unknown')
   })
 
-  it('warns of a gap, which only --strict makes invalid', () => {
+  it.each([
+    ['-w broadcast', 'invalid'],
+    ['--challenge 3a', 'invalid'],
+    ['-w broadcast --no-strict', 'valid'],
+    ['--challenge 3a --no-strict', 'valid'],
+  ])('with an element that nobody added and "%s" is %s', (line, validity) => {
     const history = historyOf(['broadcast', 0, 'ok'], ['read', null, 'ok', [0, 99]])
-    const record = recordOf('-w broadcast')
+    expect(analyse(history, recordOf(line)).validity).toBe(validity)
+  })
+
+  it.each<Partial<TestRecord>>([
+    { malformed: [{ f: 'generate', why: 'it lacks the key "id"', count: 1 }] },
+    { problems: [{ kind: 'bad-line', node: 'n1', count: 1 }] },
+  ])('is invalid after %j, unless it is not strict', (change) => {
+    const validityOf = (line: string) => analyse(ids, { ...recordOf(line), ...change }).validity
+    expect([validityOf('-w unique-ids'), validityOf('-w unique-ids --no-strict')]).toEqual(['invalid', 'valid'])
+  })
+
+  it.each([
+    ['--node-count 2', 'unknown'],
+    ['--node-count 2 --no-strict', 'valid'],
+    ['--node-count 1', 'valid'],
+  ])('with a nemesis that cut no link and "%s" is %s', (line, validity) => {
+    expect(analyse(ids, recordOf(`-w unique-ids --nemesis partition ${line}`)).validity).toBe(validity)
+  })
+
+  it('leaves the extra requests out of the availability', () => {
+    const history = historyOf(['generate', null, 'info'], ['generate', null, 'ok', 1], ['generate', null, 'ok', 2])
+    const record = recordOf('-w unique-ids --availability 0.6')
     expect(analyse(history, record).validity).toBe('valid')
-    expect(warningsOf(analyse(history, record), record)).toEqual([expect.stringContaining('99')])
-    expect(analyse(history, recordOf('-w broadcast --strict')).validity).toBe('invalid')
+    expect(analyse(history, { ...record, extraRequests: { fromNs: 1.5e9, toNs: 3e9 } }).validity).toBe('invalid')
   })
 
   it('divides the messages between servers by all invocations', () => {

@@ -117,7 +117,7 @@ test('a stale read of an earlier final phase no longer counts as final', () => {
   expect(verdictOf('g-counter', history, { finalFromNs: 0 })?.verdict).toBe('invalid')
 })
 
-test('an element that nobody added is a note, and a violation under strict=on', () => {
+test('an element that nobody added is a violation, and a note under strict=off', () => {
   const history = historyOf(['broadcast', 1], ['read', [1, 99], true])
   expect(verdictOf('broadcast', history, {})).toMatchObject({ verdict: 'valid', notes: [expect.stringContaining('99')] })
   expect(verdictOf('broadcast', history, { isStrict: true })).toMatchObject({ verdict: 'invalid', why: expect.stringContaining('99') })

@@ -39,7 +39,7 @@ export const checkKafka: WorkloadChecker = (events) => {
   return {
     verdict: { witness: [], ...counts, ...judge(history, anomalies, gaps, undecided) },
     gaps: [...gaps.byName.values()].map(({ examples: [first] }) => evidenceOf(first)),
-    unjudgedGaps: refusesListings ? ['no list_committed_offsets succeeded'] : [],
+    leftOut: refusesListings ? ['no list_committed_offsets succeeded'] : [],
     results,
   }
 }

@@ -30,8 +30,6 @@ const MIN_RATE = 10
 const MAX_RATE = 10_000
 /** A node may need dozens of round trips for one request, within the client's timeout of 5 s. */
 const MAX_LATENCY_MS = 100
-/** Maelstrom's checks of these workloads pass a node that stores nothing or ignores commits. */
-const STRICT_BY_DEFAULT: readonly string[] = ['-w kafka', '-w txn-rw-register']
 const MIN_TIME_LIMIT_S = 5
 /** The first partition takes at least 35 % of the time, and must outlast a client's timeout of 5 s to show a node that blocks. */
 const MIN_AVAILABILITY_TIME_LIMIT_S = 15
@@ -71,13 +69,12 @@ function readChallenge(id: string, field: Field, keySeed: number, defaults: Node
   const seed = wholeNumber(fields.get('seed'), 0, MAX_SEED) ?? keySeed
   const topology = oneOf(fields.get('topology'), TOPOLOGIES)
   const latencyMs = wholeNumber(fields.get('latency'), 0, MAX_LATENCY_MS)
-  const isOn = (name: string): boolean => oneOf(fields.get(name), ['true', 'false']) === 'true'
-  const isStrict = fields.has('strict') ? isOn('strict') : STRICT_BY_DEFAULT.some((flag) => flags.includes(flag))
+  const isSetTo = (name: string, value: 'true' | 'false'): boolean => oneOf(fields.get(name), ['true', 'false']) === value
   return {
     ...challenge,
     id,
     points: wholeNumber(fields.get('points'), 1, MAX_POINTS) ?? field.fail(`challenge ${id} needs the field "points"`),
-    hidden: isOn('hidden'),
+    hidden: isSetTo('hidden', 'true'),
     seed,
     words: [
       ...['--challenge', id, '--seed', String(seed)],
@@ -85,7 +82,7 @@ function readChallenge(id: string, field: Field, keySeed: number, defaults: Node
       ...(rate === undefined ? [] : ['--rate', String(rate)]),
       ...(topology === undefined ? [] : ['--topology', topology]),
       ...(latencyMs === undefined ? [] : ['--latency', String(latencyMs), '--latency-dist', 'exponential']),
-      ...(isStrict ? ['--strict'] : []),
+      ...(isSetTo('strict', 'false') ? ['--no-strict'] : []),
     ],
     timeLimitS: timeLimitS ?? challenge.timeLimitS,
     rate: rate ?? challenge.rate,

@@ -31,7 +31,10 @@ export interface HostConditions {
   readonly longestStallMs: number
 }
 
-/** `disturbed`: another run may give a mark. `unmarkable`: the marker must first change something, such as install a compiler. */
+/**
+ * `disturbed`: another run may give a mark. `unmarkable`: the marker must first change something, such as install a compiler, or must
+ * decide what a check could not.
+ */
 export type Outcome =
   | { readonly result: 'passed' }
   | { readonly result: 'failed' | 'disturbed' | 'unmarkable'; readonly why: string; readonly lines?: readonly string[] }
@@ -62,8 +65,9 @@ export function judgeRun(ending: RunEnding, host: HostConditions): Outcome {
   if (check === 'challenge' && !isProven) return { result: 'disturbed', why }
   const isAboutAnswers = check === 'workload' && isProven
   // No delay excuses a line that is no message, or a safety violation such as two equal ids.
-  if (check === 'output' || isSafetyViolation) return failedUnless(null, why, lines)
+  if (isSafetyViolation) return failedUnless(null, why, lines)
   const disturbance = disturbanceOfFailure(host, isAboutAnswers ? host.recoveryWait : host.wait)
+  if (!isProven && disturbance === null) return { result: 'unmarkable', why: `undecided: ${why}` }
   return failedUnless((check === 'challenge' ? ofFigures : null) ?? disturbance, why, lines)
 }
 

@@ -125,6 +125,7 @@ export function readFrontMatter(text: string, firstLine: number, context: FrontM
     hasWrongSettings = true
     report(...problem)
   }
+  const runs = planned.map((run) => runOf(run, entries, lineAt, modes, runsLine, reportSetting, [...missing, ...appSettings]))
   const front: FrontMatter = {
     title: textAt(entries, 'title', report),
     tags: listAt(entries, 'tags'),
@@ -132,15 +133,20 @@ export function readFrontMatter(text: string, firstLine: number, context: FrontM
     limitMs: limitAt(entries, report),
     ...checksAt(entries, report),
     excusesBug: flagAt(ownKeys, 'excuse-bug', report, true),
-    strict: flagAt(ownKeys, 'strict', report, true),
+    strict: flagAt(ownKeys, 'strict', report, true) && !runs.every(setsStrictOff),
     realTime: flagAt(ownKeys, 'real-time', report),
     prerequisite: flagAt(ownKeys, 'prerequisite', report),
     simulated: flagAt(ownKeys, 'simulated', report),
     cure: textAt(ownKeys, 'cure', report),
     modes: chosen.map(({ name }) => name),
-    runs: planned.map((run) => runOf(run, entries, lineAt, modes, runsLine, reportSetting, [...missing, ...appSettings])),
+    runs,
   }
   return app !== undefined && hasWrongSettings ? null : front
+}
+
+/** In Maelstrom mode the field `strict` is a setting, which stands for the lab's field too. */
+function setsStrictOff({ mode, given }: FrontMatter['runs'][number]): boolean {
+  return mode.driver === 'maelstrom' && given.findLast(({ name }) => name === 'strict')?.value === 'off'
 }
 
 /** Returns null after a problem. */

@@ -18,6 +18,9 @@ export interface ScheduledAction {
 type ScheduleOptions = Pick<TestOptions, 'nemesis' | 'nemesisIntervalS' | 'timeLimitS' | 'nodes' | 'seed'> &
   Partial<Pick<TestOptions, 'challenge' | 'overridden'>>
 
+/** The first fault outlasts a client's timeout, unless the interval is shorter, so that no seed gives a run that tests almost no fault. */
+const MIN_FIRST_FAULT_S = 5
+
 /** Yields the actions of all faults in time order, up to the time limit. */
 export function* faultSchedule(options: ScheduleOptions): Generator<ScheduledAction, void> {
   const isChallenge = typeof options.challenge === 'string' && options.overridden?.includes('--nemesis-interval') !== true
@@ -40,12 +43,15 @@ export function recoveryFrom(fault: NemesisFault, nodes: readonly EndpointId[]):
 /** Starts the fault at time 0, then ends and starts it in turn. The gaps are uniform between 0 and twice the interval. */
 function* alternate(fault: NemesisFault, { nodes, seed, nemesisIntervalS }: ScheduleOptions): Generator<ScheduledAction, never> {
   const random = seededRandom(`${seed}/nemesis/${fault}`)
-  for (let atMs = 0, isActive = false; ; atMs += random.next() * 2000 * nemesisIntervalS, isActive = !isActive)
+  const gapMs = (): number => random.next() * 2000 * nemesisIntervalS
+  yield { atMs: 0, action: drawFault(fault, nodes, random) }
+  const firstEndMs = Math.max(gapMs(), Math.min(MIN_FIRST_FAULT_S, nemesisIntervalS) * 1000)
+  for (let atMs = firstEndMs, isActive = true; ; atMs += gapMs(), isActive = !isActive)
     yield { atMs, action: isActive ? recoveryFrom(fault, nodes) : drawFault(fault, nodes, random) }
 }
 
 /**
- * Maelstrom's random partitions may cut nothing, or end before they matter. A challenge splits the nodes into halves twice instead. The
+ * Random partitions may leave a majority connected, or end before they matter. A challenge splits the nodes into halves twice instead. The
  * first split outlasts the clients' timeout. The second lasts until the time limit, so that no later request repairs what it dropped.
  */
 function* challengePartitions({ nodes, seed, timeLimitS }: ScheduleOptions): Generator<ScheduledAction, never> {
@@ -58,9 +64,15 @@ function* challengePartitions({ nodes, seed, timeLimitS }: ScheduleOptions): Gen
   for (;;) yield { atMs: Number.POSITIVE_INFINITY, action: { kind: 'heal' } }
 }
 
+/** Some kinds of partition cut no link in a small cluster. The kind `one` replaces them. */
+function drawCuttingPartition(nodes: readonly EndpointId[], random: Random): PartitionShape {
+  const shape = drawPartition(random.pick(PARTITION_KINDS), nodes, random)
+  return shape.blocked.size > 0 ? shape : drawPartition('one', nodes, random)
+}
+
 /** A kill or a pause strikes one node, a minority, a majority or all nodes, with equal chance. */
 function drawFault(fault: NemesisFault, nodes: readonly EndpointId[], random: Random): NemesisAction {
-  if (fault === 'partition') return { kind: 'partition', shape: drawPartition(random.pick(PARTITION_KINDS), nodes, random) }
+  if (fault === 'partition') return { kind: 'partition', shape: drawCuttingPartition(nodes, random) }
   const count = random.pick([1, Math.max(1, Math.ceil(nodes.length / 2) - 1), Math.floor(nodes.length / 2) + 1, nodes.length])
   const targets = new Set(random.shuffle(nodes).slice(0, count))
   return { kind: fault === 'kill' ? 'kill' : 'sleep', nodes: nodes.filter((node) => targets.has(node)) }

@@ -36,7 +36,7 @@ async function apply(run: Run, action: NemesisAction): Promise<void> {
   if (action.kind === 'partition' || action.kind === 'heal') {
     if (action.kind === 'heal' && run.plan.describe().length === 0) return
     if (action.kind === 'partition' && action.shape.blocked.size === 0)
-      return run.events.emit('note', `nemesis: a partition of the kind ${action.shape.kind} cuts nothing in a cluster this small`)
+      return run.events.emit('note', 'nemesis: a single node has no link that a partition could cut')
     run.plan.heal()
     const fault = action.kind === 'heal' ? faultRecord('heal') : partition(run, action.shape)
     await run.applyNetwork(fault)

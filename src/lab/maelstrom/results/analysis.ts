@@ -1,19 +1,17 @@
 /** Judges a run of `maelstrom test`, and builds the map that results.edn holds. */
 import type { Verdict } from '../../../checkers/checker.ts'
 import { workloadCheckers } from '../../../checkers/maelstrom/index.ts'
-import type { Gap, WorkloadResult } from '../../../checkers/maelstrom/types.ts'
-import { withLeftOut } from '../../../checkers/scope.ts'
+import type { WorkloadResult } from '../../../checkers/maelstrom/types.ts'
+import { workloadVerdict } from '../../../checkers/maelstrom/workload-verdict.ts'
 import type { FaultEvent, HistoryEvent } from '../../../history/event-types.ts'
 import { type EdnValue, ednFloat, keyword } from '../../../history/formats/syntax/edn-writer.ts'
 import { messageOf } from '../../../util/error-message.ts'
-import { plural } from '../../../util/plural.ts'
 import { CHECK_LIMITS } from '../../expect/checks/checker-thread.ts'
 import type { Figures } from '../glomers-challenges.ts'
-import { needsFullJudgement } from '../test-options.ts'
 import { nodeIdsOfTest } from '../test-settings.ts'
-import { type FaultPeriod, faultPeriods } from './fault-periods.ts'
+import { faultPeriods } from './fault-periods.ts'
 import { checkAvailability, checkStats, type NamedCheck } from './operation-stats.ts'
-import { checkFigures, checkOutput, checkPartitions } from './run-checks.ts'
+import { checkFigures, findProtocolErrors, findUntested } from './run-checks.ts'
 import type { MessageCounts, TestRecord } from './test-record.ts'
 
 export type Validity = Verdict['verdict']
@@ -22,10 +20,6 @@ export interface Analysis {
   /** The worst verdict of all checks. */
   readonly validity: Validity
   readonly checks: readonly NamedCheck[]
-  /** The faults that Maelstrom lets pass, except one that `--strict` made the workload's verdict. */
-  readonly gaps: readonly Gap[]
-  /** What would have kept the run from passing under `--strict`, besides the gaps. One sentence each. */
-  readonly caveats: readonly string[]
   readonly figures: Figures
   readonly results: EdnValue
 }
@@ -35,20 +29,11 @@ const VALID_IN_EDN: Readonly<Record<Validity, EdnValue>> = { valid: true, invali
 export function analyse(history: readonly HistoryEvent[], record: TestRecord, faults: readonly FaultEvent[] = []): Analysis {
   const { options, net, malformed } = record
   const stats = checkStats(history)
-  const periods = faultPeriods(faults)
-  const { verdict, gaps, results, leftOut = [], unjudgedGaps = [] } = checkWorkload(history, record, periods)
-  const unjudgedReplies = malformed.map(({ f, count }) => `${plural(count, 'reply', 'replies')} to ${f} had the wrong form`)
-  const isFull = needsFullJudgement(options)
-  const enforced = [...(isFull ? leftOut : []), ...(options.strict ? [...unjudgedGaps, ...unjudgedReplies] : [])]
-  const ownChecks = [checkOutput(record), options.nemesis.includes('partition') ? checkPartitions(history, periods) : null].filter(
-    (check) => check !== null,
-  )
-  const caveats = [
-    ...(verdict.verdict === 'valid' ? [...leftOut, ...unjudgedGaps] : []).flatMap((clause) =>
-      enforced.includes(clause) ? [] : [`not judged: ${clause}`],
-    ),
-    ...ownChecks.flatMap((check) => (isFull || check.verdict.verdict === 'valid' ? [] : [check.verdict.why])),
-  ]
+  const workload = checkWorkload(history, record, faults)
+  const results: WorkloadResult['results'] = {
+    ...workload.results,
+    ...(workload.gaps.length > 0 && { gaps: workload.gaps.map(({ why }) => why) }),
+  }
   const { operations } = stats.verdict
   const latencies = results['stable-latencies']
   const latencyAt = (quantile: number): number | null => (latencies instanceof Map ? (latencies.get(quantile) ?? null) : null)
@@ -59,9 +44,8 @@ export function analyse(history: readonly HistoryEvent[], record: TestRecord, fa
   }
   const checks = [
     stats,
-    checkAvailability(history, options.availability),
-    { name: 'workload', verdict: withLeftOut(verdict, enforced), results },
-    ...(isFull ? ownChecks : []),
+    checkAvailability(withoutExtraRequests(history, record), options.availability),
+    { name: 'workload', verdict: workloadVerdict(workload, options.strict), results },
     ...(options.limits === null ? [] : [checkFigures(figures, options.limits, record, operations)]),
   ].map((check) => (record.incomplete === null ? check : { ...check, verdict: { ...check.verdict, verdict: 'unknown' as const } }))
   const verdicts = checks.map((check) => check.verdict.verdict)
@@ -75,8 +59,6 @@ export function analyse(history: readonly HistoryEvent[], record: TestRecord, fa
   return {
     validity,
     checks,
-    gaps,
-    caveats,
     figures,
     results: {
       perf: { 'valid?': true },
@@ -100,11 +82,13 @@ export function decisiveCheck({ validity, checks }: Pick<Analysis, 'validity' | 
   return checks.find(isSafetyViolation) ?? checks.find(({ verdict }) => verdict.verdict === validity)
 }
 
-function checkWorkload(
-  history: readonly HistoryEvent[],
-  { options, incomplete }: TestRecord,
-  periods: readonly FaultPeriod[],
-): WorkloadResult {
+/** The extra requests meet no fault, so they would raise the share of operations that succeed. */
+function withoutExtraRequests(history: readonly HistoryEvent[], { extraRequests }: TestRecord): readonly HistoryEvent[] {
+  return extraRequests === undefined ? history : history.filter(({ time }) => time < extraRequests.fromNs || time > extraRequests.toNs)
+}
+
+function checkWorkload(history: readonly HistoryEvent[], record: TestRecord, faults: readonly FaultEvent[]): WorkloadResult {
+  const { options, incomplete } = record
   const unknown = (why: string): WorkloadResult => ({
     verdict: { verdict: 'unknown', why, witness: [], operations: 0, open: 0 },
     gaps: [],
@@ -117,13 +101,14 @@ function checkWorkload(
   try {
     const { consistencyModels, latencyMs } = options
     const nodes = nodeIdsOfTest(options)
-    const result = checker(history, { consistencyModels, latencyMs, nodes, faultPeriods: periods, limits: CHECK_LIMITS })
-    // A safety violation comes first, since no delay can explain it.
-    const gap = result.gaps.find(({ missed }) => missed !== true) ?? result.gaps[0]
-    const gaps = result.gaps.filter((other) => other !== gap)
-    if (!options.strict || gap === undefined || result.verdict.verdict === 'invalid') return result
-    const verdict: Verdict = { ...result.verdict, ...gap, verdict: 'invalid', why: `${gap.why} (invalid because of --strict)` }
-    return { ...result, verdict, gaps, results: { ...result.results, gaps: result.gaps.map(({ why }) => why) } }
+    const periods = faultPeriods(faults)
+    const outages = periods.flatMap(({ fault, fromNs, toNs }) => (fault.kind === 'partition' ? [] : [{ nodes: fault.nodes, fromNs, toNs }]))
+    const result = checker(history, { consistencyModels, latencyMs, nodes, faultPeriods: periods, outages, limits: CHECK_LIMITS })
+    return {
+      ...result,
+      gaps: [...findProtocolErrors(record), ...result.gaps],
+      leftOut: [...(result.leftOut ?? []), ...findUntested(history, periods, options)],
+    }
   } catch (error) {
     return unknown(`the checker failed: ${messageOf(error)}`)
   }

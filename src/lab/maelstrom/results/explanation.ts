@@ -56,9 +56,8 @@ export function quoteLogs({ unanswered = [] }: TestRecord): string[] {
   ])
 }
 
-export function warningsOf({ gaps, caveats }: Analysis, { options, malformed, problems, pace, incomplete }: TestRecord): string[] {
+export function warningsOf({ options, problems, pace, incomplete }: TestRecord): string[] {
   const { labFaults, slowNodes } = judgePace(incomplete === null ? pace : undefined, options)
-  const suffix = options.strict ? '' : ' (Maelstrom lets this pass; --strict does not)'
   const mistakes = [...new Set(problems.map(({ kind }) => kind))]
     .filter((kind) => kind !== 'unanswered')
     .map((kind) => {
@@ -71,9 +70,6 @@ export function warningsOf({ gaps, caveats }: Analysis, { options, malformed, pr
     })
   return [
     ...mistakes,
-    ...malformed.map(({ f, why, count }) => `${plural(count, 'reply', 'replies')} to ${f} had the wrong form; the first: ${why}`),
-    ...gaps.map(({ why }) => `${why}${suffix}`),
-    ...caveats.map((caveat) => `${caveat} (with --strict, this run would not pass)`),
     ...labFaults.map(
       (clause) => `${clause}, so the latencies and the rate do not show the real speed of your nodes. Is the computer busy?`,
     ),

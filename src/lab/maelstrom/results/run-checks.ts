@@ -1,58 +1,50 @@
-/** The checks of a run that Maelstrom does not have: that the nodes wrote only messages, that partitions cut links, and a challenge's figures. */
+/** The checks of a run that Maelstrom does not have: that the nodes kept to the protocol, that the run tested them, and a challenge's figures. */
 import type { Verdict } from '../../../checkers/checker.ts'
+import type { Gap } from '../../../checkers/maelstrom/types.ts'
 import { withLeftOut } from '../../../checkers/scope.ts'
 import type { HistoryEvent } from '../../../history/event-types.ts'
 import { abbreviateIds } from '../../../protocol/endpoint-ids.ts'
 import { plural } from '../../../util/plural.ts'
 import { type Figures, judgeFigures } from '../glomers-challenges.ts'
 import { describeStalls, judgePace } from '../pace.ts'
-import type { FigureLimits } from '../test-options.ts'
+import type { FigureLimits, TestOptions } from '../test-options.ts'
 import type { FaultPeriod } from './fault-periods.ts'
 import type { NamedCheck } from './operation-stats.ts'
 import type { TestRecord } from './test-record.ts'
 
 /** The mistakes after which Maelstrom never reads a node's output again. */
 const FATAL_MISTAKES: readonly string[] = ['bad-line', 'unknown-name']
-/** A node that cannot handle partitions often passes if they saw fewer operations than this, and none of them lasted a client's timeout. */
-const MIN_OPERATIONS_IN_PARTITIONS = 10
-const LONG_PARTITION_NS = 5e9
 
-function verdictOf(verdict: Verdict['verdict'], why: string, operations = 0): Verdict {
+function verdictOf(verdict: Verdict['verdict'], why: string, operations: number): Verdict {
   return { verdict, why, witness: [], operations, open: 0, evidence: { observations: operations, lastNs: null } }
 }
 
-/** Returns an invalid check if a node wrote a line that is no valid message, or else null. */
-export function checkOutput({ problems }: TestRecord): NamedCheck | null {
+/** Finds the output lines that are no valid messages, and the replies of the wrong form. */
+export function findProtocolErrors({ problems, malformed }: TestRecord): Gap[] {
+  const replies = malformed.map(({ f, why, count }) => ({
+    why: `${plural(count, 'reply', 'replies')} to ${f} had the wrong form; the first: ${why}`,
+    witness: [],
+  }))
   const fatal = problems.filter(({ kind }) => FATAL_MISTAKES.includes(kind))
-  if (fatal.length === 0) return null
+  if (fatal.length === 0) return replies
   const lines = fatal.reduce((sum, { count }) => sum + count, 0)
   const nodes = abbreviateIds([...new Set(fatal.map(({ node }) => node))])
   const what = plural(lines, 'line that is not a valid message', 'lines that are not valid messages')
-  const why = `${nodes} wrote ${what} to standard output. Maelstrom stops reading a node at the first such line`
-  return { name: 'output', verdict: verdictOf('invalid', why), results: { 'bad-line-count': lines } }
+  return [
+    { why: `${nodes} wrote ${what} to standard output. Maelstrom stops reading a node at the first such line`, witness: [] },
+    ...replies,
+  ]
 }
 
-/** Unknown unless the partitions cut links while the clients were at work. */
-export function checkPartitions(history: readonly HistoryEvent[], periods: readonly FaultPeriod[]): NamedCheck {
+/** Returns what the options asked for and the run did not test, one clause each. */
+export function findUntested(history: readonly HistoryEvent[], periods: readonly FaultPeriod[], { nemesis, nodes }: TestOptions): string[] {
+  const requests = history.filter(({ type, final }) => type === 'invoke' && final !== true)
+  if (requests.length === 0) return ['the workload sent no request']
+  // A single node has no link that a partition could cut.
+  if (!nemesis.includes('partition') || nodes.length === 1) return []
   const partitions = periods.filter(({ fault }) => fault.kind === 'partition')
-  const invocations = history.filter(({ type }) => type === 'invoke')
-  let [during, at] = [0, 0]
-  for (const { time } of invocations) {
-    while ((partitions[at]?.toNs ?? Number.POSITIVE_INFINITY) <= time) at++
-    if ((partitions[at]?.fromNs ?? Number.POSITIVE_INFINITY) <= time) during++
-  }
-  const results = { 'partition-count': partitions.length, 'operation-count': during }
-  const check = (verdict: Verdict['verdict'], why: string): NamedCheck => ({
-    name: 'partitions',
-    verdict: verdictOf(verdict, why, invocations.length),
-    results,
-  })
-  if (partitions.length === 0) return check('unknown', 'no partition cut a link, so this run says nothing about partitions')
-  const summary = `${during} of ${plural(invocations.length, 'operation')} began while links were cut`
-  const endNs = history.at(-1)?.time ?? 0
-  const hasLongOne = partitions.some(({ fromNs, toNs }) => Math.min(toNs, endNs) - fromNs >= LONG_PARTITION_NS)
-  if (during >= (hasLongOne ? 1 : MIN_OPERATIONS_IN_PARTITIONS)) return check('valid', summary)
-  return check('unknown', `only ${summary}, so this run says little about partitions`)
+  const isTested = partitions.some(({ fromNs, toNs }) => requests.some(({ time }) => fromNs <= time && time < toNs))
+  return isTested ? [] : ['no operation began while a partition cut a link']
 }
 
 export function checkFigures(figures: Figures, limits: FigureLimits, { pace, options }: TestRecord, operations: number): NamedCheck {

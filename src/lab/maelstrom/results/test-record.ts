@@ -14,6 +14,12 @@ export interface MessageCounts {
   readonly received: number
 }
 
+/** A period of a run, in nanoseconds since the run began. */
+export interface Period {
+  readonly fromNs: number
+  readonly toNs: number
+}
+
 /** The replies to one kind of operation that broke the workload's format. `why` describes the first. */
 export interface MalformedReplies {
   readonly f: string
@@ -27,6 +33,8 @@ export interface TestRecord {
   readonly incomplete: string | null
   /** The time of the first operation, in nanoseconds since the run began. */
   readonly startNs: number
+  /** When the requests were sent that Maelstrom does not send. Absent if there were none, and in runs of older versions. */
+  readonly extraRequests?: Period
   /** `clients`: messages with a client at either end. `servers`: all others. */
   readonly net: { readonly clients: MessageCounts; readonly servers: MessageCounts }
   readonly malformed: readonly MalformedReplies[]
@@ -55,6 +63,7 @@ const isTestRecord = fields<TestRecord>({
   }),
   incomplete: nullable(text),
   startNs: number,
+  extraRequests: optional(fields<Period>({ fromNs: number, toNs: number })),
   net: fields({ clients: counts, servers: counts }),
   malformed: list(fields<MalformedReplies>({ f: text, why: text, count: number })),
   problems: list(fields({ kind: text, node: text, count: number })),

@@ -1,5 +1,6 @@
 /** The g-counter and pn-counter workloads: deltas are added at any node, and every node must end with their sum. */
-import { READ, readCommand, withFinalRead } from './read-operation.ts'
+import { additionRounds } from './extra-rounds.ts'
+import { finalRead, READ, readCommand } from './read-operation.ts'
 import { integer, request } from './request.ts'
 import type { Workload, WorkloadOperation } from './types.ts'
 
@@ -17,12 +18,25 @@ function counter(name: string, help: string, allowsNegative: boolean): Workload 
     ],
     probe: { type: 'read' },
     keepsClientAfterInfo: false,
-    createGenerator: (_options, random) =>
-      withFinalRead(() => {
-        // Maelstrom's g-counter draws again after a negative delta, so two thirds of its operations are reads.
-        if (random.chance(allowsNegative ? 1 / 2 : 2 / 3)) return READ
-        return { f: 'add', value: random.between(allowsNegative ? -5 : 0, 4) }
-      }),
+    createGenerator(options, random) {
+      let acknowledgedSum = 0
+      return {
+        extraRounds: additionRounds(
+          options,
+          () => acknowledgedSum === 0,
+          () => ({ f: 'add', value: 1 }),
+        ),
+        next() {
+          // Maelstrom's g-counter draws again after a negative delta, so two thirds of its operations are reads.
+          if (random.chance(allowsNegative ? 1 / 2 : 2 / 3)) return READ
+          return { f: 'add', value: random.between(allowsNegative ? -5 : 0, 4) }
+        },
+        onCompletion(_worker, { f, value }, { type }) {
+          if (f === 'add' && type === 'ok') acknowledgedSum += Number(value)
+        },
+        finalPhase: finalRead,
+      }
+    },
     createClient: () => ({
       async invoke({ f, value }, rpc) {
         if (f !== 'read') return (await request(rpc, { delta: value, type: 'add' }, {}, 'always-info')).failure ?? { type: 'ok' }

@@ -1,4 +1,5 @@
 /** The echo workload: a node sends back what it was sent. */
+import { repeatedRounds } from './extra-rounds.ts'
 import { anyValue, request } from './request.ts'
 import type { Workload } from './types.ts'
 
@@ -17,7 +18,10 @@ export const echo: Workload = {
   ],
   probe: { echo: 'Please echo 0', type: 'echo' },
   keepsClientAfterInfo: false,
-  createGenerator: (_options, random) => ({ next: () => ({ f: 'echo', value: `Please echo ${random.between(0, 127)}` }) }),
+  createGenerator: (options, random) => ({
+    extraRounds: repeatedRounds(options, { f: 'echo', value: 'Please echo 128' }),
+    next: () => ({ f: 'echo', value: `Please echo ${random.between(0, 127)}` }),
+  }),
   createClient: () => ({
     async invoke({ value }, rpc) {
       const { reply, failure } = await request(rpc, { echo: value, type: 'echo' }, { echo: anyValue })

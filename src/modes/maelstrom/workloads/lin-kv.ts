@@ -1,6 +1,7 @@
 /** The lin-kv workload: reads, writes and compare-and-sets on keys that must each behave as one linearizable register. */
 import type { Random } from '../../../protocol/random.ts'
 import type { Json } from '../../../util/exact-json.ts'
+import { registerRounds } from './extra-rounds.ts'
 import { anyValue, request } from './request.ts'
 import type { Generator, Workload, WorkloadOperation, WorkloadOptions } from './types.ts'
 
@@ -28,7 +29,8 @@ interface WorkerGroup {
  * Workers form groups of 2N, each on one key: the first N read, and the others write or compare-and-set. If the concurrency is no multiple
  * of 2N, every worker of the last, smaller group does all three, so that each node still gets both reads and writes.
  */
-function createGenerator({ nodes, concurrency }: WorkloadOptions, random: Random, firstKey: number): Generator {
+function createGenerator(options: WorkloadOptions, random: Random, firstKey: number): Generator {
+  const { nodes, concurrency } = options
   const fullSize = 2 * nodes.length
   const groups = new Map<number, WorkerGroup>()
   let nextKey = firstKey
@@ -40,6 +42,7 @@ function createGenerator({ nodes, concurrency }: WorkloadOptions, random: Random
   }
   const value = (): number => random.between(0, MAX_VALUE)
   return {
+    extraRounds: registerRounds(options, () => String(nextKey++)),
     next(worker) {
       const group = groupOf(worker)
       const key = String(group.key)

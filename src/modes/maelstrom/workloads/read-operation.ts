@@ -7,7 +7,5 @@ export function readCommand(help: string): WorkloadCommand {
   return { f: 'read', help, args: {}, example: 'read', readOnly: true, toOperation: () => READ }
 }
 
-/** Builds a generator whose final phase is one read on each worker. */
-export function withFinalRead(next: Generator['next']): Generator {
-  return { next, finalPhase: () => [{ ...READ, final: true }] }
-}
+/** The final phase of these workloads: one read on each worker. */
+export const finalRead: NonNullable<Generator['finalPhase']> = () => [{ ...READ, final: true }]

@@ -1,9 +1,10 @@
 /** The broadcast and g-set workloads: elements are added at any node, and must reach all of them. */
 import type { Json } from '../../../util/exact-json.ts'
-import { READ, readCommand, withFinalRead } from './read-operation.ts'
+import { additionRounds } from './extra-rounds.ts'
+import { finalRead, READ, readCommand } from './read-operation.ts'
 import { anyValue, listOf, request } from './request.ts'
 import { buildTopology, TOPOLOGY_NAMES } from './topologies.ts'
-import type { Workload, WorkloadCommand } from './types.ts'
+import type { Workload, WorkloadCommand, WorkloadOperation } from './types.ts'
 
 function addCommand(f: string, argument: string, help: string): WorkloadCommand {
   return { f, help, args: { [argument]: 'json' }, example: `${f} 7`, toOperation: (args) => ({ f, value: args[argument] ?? null }) }
@@ -11,9 +12,18 @@ function addCommand(f: string, argument: string, help: string): WorkloadCommand 
 
 /** Half of the operations are reads; the others add consecutive integers with the operation `f`. */
 function addsAndReads(f: string): Workload['createGenerator'] {
-  return (_options, random, firstValue) => {
+  return (options, random, firstValue) => {
     let element = firstValue
-    return withFinalRead(() => (random.chance(0.5) ? READ : { f, value: element++ }))
+    let isEmpty = true
+    const addition = (): WorkloadOperation => ({ f, value: element++ })
+    return {
+      extraRounds: additionRounds(options, () => isEmpty, addition),
+      next: () => (random.chance(0.5) ? READ : addition()),
+      onCompletion(_worker, operation, { type }) {
+        if (operation.f === f && type === 'ok') isEmpty = false
+      },
+      finalPhase: finalRead,
+    }
   }
 }
 

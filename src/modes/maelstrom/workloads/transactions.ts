@@ -2,8 +2,8 @@
 
 import { TransactionGenerator } from '../../../models/transaction-generator.ts'
 import { isList, type Json, stringifyExact } from '../../../util/exact-json.ts'
+import { transactionRounds } from './extra-rounds.ts'
 import { anyValue, listOf, request, type Shape, shapeOf, tupleOf } from './request.ts'
-import { transactionRounds } from './strict-rounds.ts'
 import type { Workload } from './types.ts'
 
 /** The shape of a step `[F, KEY, VALUE]`. `readValue` is the shape of the VALUE of a read. */
@@ -41,7 +41,7 @@ function transactionWorkload(name: string, help: string, write: 'append' | 'w', 
     createGenerator(options, random, firstValue) {
       const transactions = new TransactionGenerator(options, random, Math.max(1, firstValue))
       return {
-        strictRounds: transactionRounds(options, transactions, write),
+        extraRounds: transactionRounds(options, transactions, write),
         next: () => ({
           f: 'txn',
           value: transactions

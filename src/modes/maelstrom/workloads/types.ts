@@ -51,15 +51,18 @@ export interface WorkloadClient {
 /** Operations that start at the same moment, by worker. The next round starts when all have ended. */
 export type Round = ReadonlyMap<number, WorkloadOperation>
 
-/** What `maelstrom test --strict` sends after the random operations, once all faults have ended. */
-export interface StrictRounds {
-  beforeRecovery(): Iterable<Round>
+/** A sequence of rounds. `next` is told whether any operation of the previous round succeeded. */
+export type Rounds = IterableIterator<Round, void, boolean>
+
+/** What `maelstrom test` sends after the random operations, once all faults have ended. Maelstrom sends no such requests. */
+export interface ExtraRounds {
+  beforeRecovery(): Rounds
   /** Omitted if the rounds need no wait for the nodes to agree. */
-  afterRecovery?(): Iterable<Round>
+  afterRecovery?(): Rounds
 }
 
 export interface Generator {
-  readonly strictRounds?: StrictRounds
+  readonly extraRounds: ExtraRounds
   /** Returns the next operation for an idle worker, or null if that worker has none now. */
   next(worker: number): WorkloadOperation | null
   /** Tells the generator how an operation ended. */

@@ -1,4 +1,5 @@
 /** The unique-ids workload: every id that any node hands out must be new. */
+import { repeatedRounds } from './extra-rounds.ts'
 import { anyValue, request } from './request.ts'
 import type { Workload, WorkloadOperation } from './types.ts'
 
@@ -11,7 +12,7 @@ export const uniqueIds: Workload = {
   // A probe uses up an id, but the checker only compares the ids in the history.
   probe: { type: 'generate' },
   keepsClientAfterInfo: true,
-  createGenerator: () => ({ next: () => GENERATE }),
+  createGenerator: (options) => ({ extraRounds: repeatedRounds(options, GENERATE), next: () => GENERATE }),
   createClient: () => ({
     async invoke(_operation, rpc) {
       const { reply, failure } = await request(rpc, { type: 'generate' }, { id: anyValue })

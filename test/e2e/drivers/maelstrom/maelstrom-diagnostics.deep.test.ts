@@ -62,11 +62,11 @@ describe.concurrent('maelstrom test', () => {
     expect(read(dir, 'report.html')).toMatch(/id="moments".*error \{[^<]*not &lt;yet&gt;/s)
   })
 
-  test('warns about a log line on standard output, which fails under --strict', async ({ expect }) => {
+  test('fails a log line on standard output, which is a note under --no-strict', async ({ expect }) => {
     const dir = writeNode(`console.log('starting'); node.on('echo', ({ echo }) => ({ echo }))`)
-    expect(await runBuilt(argsOf('-w echo'), '', dir)).toMatchObject({ code: 0, out: expect.stringMatching(/warning: .*stops reading/) })
-    const strict = await runBuilt(['maelstrom', 'analyze', '--strict'], '', dir)
-    expect(strict).toMatchObject({ code: 1, out: expect.stringContaining('output: invalid: n0 wrote 1 line') })
+    expect(await runBuilt(argsOf('-w echo'), '', dir)).toMatchObject({ code: 1, out: expect.stringContaining('invalid: n0 wrote 1 line') })
+    const lenient = await runBuilt(['maelstrom', 'analyze', '--no-strict'], '', dir)
+    expect(lenient).toMatchObject({ code: 0, out: expect.stringMatching(/note: .*stops reading/) })
   })
 
   test('stops at a reply to topology with an extra key', async ({ expect }) => {

@@ -46,7 +46,7 @@ describe.concurrent('maelstrom test', () => {
     [`${KAFKA} unsorted`, /kafka: invalid: int-nonmonotonic-poll/],
     ['txn-rw-register --challenge 6c', /availability: invalid: .*Challenge 6c .* did not pass/s],
     [`echo -w echo ${TWO} changed-text`, /echo: invalid: .* came back as/],
-    [`echo -w echo ${TWO} extra-key`, /has the extra key "node".*stats: invalid: echo was tried/s],
+    [`echo -w echo ${TWO} extra-key`, /stats: invalid: echo was tried.*has the extra key "node"/s],
     [`unique-ids -w unique-ids ${TWO} counter-only`, /unique-ids: invalid: the id 1 was handed out/],
     [`${LIN_KV} local-store`, /lin-kv: invalid: /],
     [`txn-rw-register ${COMMITTED} abort-after-writing`, /txn-rw-register: invalid: .*G1a/],
@@ -83,27 +83,23 @@ describe.concurrent('maelstrom test', () => {
       `replicated-registers ${REGISTERS} --node-count 1 --max-writes-per-key 4 --consistency-models serializable half-applied`,
       /G-single-item/,
     ],
-  ] as const)('warns about %s, which fails under --strict', async ([line, explanation], { expect }) => {
-    const { code, out, dir } = await run(line)
-    expect(out.match(/^warning: .*Maelstrom lets this pass.*/gm)?.join('\n') ?? '', out).toMatch(explanation)
+  ] as const)('fails %s, which Maelstrom passes', async ([line, explanation], { expect }) => {
+    const { code, out, dir } = await run(`${line} --no-strict`)
+    expect(out.match(/^ {2}note: .*Maelstrom accepts this.*/gm)?.join('\n') ?? '', out).toMatch(explanation)
     expect(code, out).toBe(0)
-    expect(await runBuilt(['maelstrom', 'analyze', '--strict'], '', dir)).toMatchObject({ code: 1 })
+    expect(await runBuilt(['maelstrom', 'analyze'], '', dir)).toMatchObject({ code: 1 })
   })
 
-  test('gives no verdict on a kafka message that nobody sent', async ({ expect }) => {
-    expect(await run(`${KAFKA} string-messages`)).toMatchObject({ code: 2, out: expect.stringContaining('which nobody sent') })
+  test('fails a kafka message that nobody sent, on which Maelstrom gives no verdict', async ({ expect }) => {
+    const { code, out, dir } = await run(`${KAFKA} string-messages`)
+    expect({ code, out }).toMatchObject({ code: 1, out: expect.stringContaining('which nobody sent') })
+    expect(await runBuilt(['maelstrom', 'analyze', '--no-strict'], '', dir)).toMatchObject({ code: 2 })
   })
 
-  test.for([
-    [`${BROADCAST} --concurrency 1`, 'n1 got no request'],
-    ['echo -w echo --node-count 1 --time-limit 1 --nemesis partition', 'no partition cut a link'],
-    ['echo -w echo --node-count 1 --time-limit 1 --rate 0', 'no operation was acknowledged'],
-  ] as const)('warns of what %s leaves out, which is unknown under --strict', async ([line, leftOut], { expect }) => {
-    const { code, out, dir } = await run(line)
-    expect(out).toMatch(new RegExp(`^warning: .*${leftOut}`, 'm'))
-    expect(code).toBe(0)
-    const strict = await runBuilt(['maelstrom', 'analyze', '--strict'], '', dir)
-    expect(strict).toMatchObject({ code: 2, out: expect.stringContaining(`unknown: ${leftOut}`) })
+  test.for(['echo -w echo', 'counter -w g-counter'])('gives %s no verdict without requests', async (line, { expect }) => {
+    const { code, dir } = await run(`${line} --node-count 1 --time-limit 1 --rate 0`)
+    expect(code).toBe(2)
+    expect(await runBuilt(['maelstrom', 'analyze', '--no-strict'], '', dir)).toMatchObject({ code: 0 })
   })
 
   test.for([
@@ -111,8 +107,8 @@ describe.concurrent('maelstrom test', () => {
     'replicated-registers --challenge 6c',
     `replicated-registers ${REGISTERS} --node-count 2 --key-count 4 --max-txn-length 12 --latency 100 --consistency-models read-uncommitted`,
     `txn-list-append -w txn-list-append ${TWO}`,
-  ])('passes %s under --strict', async (line, { expect }) => {
-    const { code, out, err } = await run(`${line} --strict`)
+  ])('passes %s', async (line, { expect }) => {
+    const { code, out, err } = await run(line)
     expect(code, out + err).toBe(0)
   })
 })

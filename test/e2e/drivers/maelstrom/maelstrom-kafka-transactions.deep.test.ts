@@ -24,16 +24,16 @@ function run(workload: string, ...more: string[]): Promise<{ code: unknown; outp
   )
 }
 
-test.concurrent('kafka passes a node that refuses some commits, and under --strict fails one that invents committed offsets', async () => {
+test.concurrent('kafka passes a node that refuses some commits, and fails one that invents committed offsets', async () => {
   // Only an assign asks for committed offsets. With this seed one comes so early that a busy machine also reaches it.
-  const options = ['--strict', '--seed', '50']
+  const options = ['--seed', '50']
   const [correct, inventing] = await Promise.all([run('kafka', ...options, 'refuse-commits'), run('kafka', ...options, 'invent-commits')])
   expect(correct).toMatchObject({ code: 0, output: expect.stringContaining('Everything looks good!') })
   expect(inventing).toMatchObject({ code: 1, output: expect.stringMatching(/no\s+client\s+had\s+committed/) })
 })
 
 test.concurrent('txn-rw-register passes the correct node', async () => {
-  expect(await run('txn-rw-register', '--strict')).toMatchObject({ code: 0, output: expect.stringContaining('Everything looks good!') })
+  expect(await run('txn-rw-register')).toMatchObject({ code: 0, output: expect.stringContaining('Everything looks good!') })
 })
 
 test.concurrent('txn-list-append finds a stale read, and the report draws its cycle', async () => {

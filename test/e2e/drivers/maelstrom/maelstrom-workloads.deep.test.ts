@@ -15,7 +15,7 @@ test.concurrent.for([
 ] as const)('a correct node passes the workload %s as a real process', async ([workload, node, field], { expect }) => {
   const bin = join(ROOT, 'test', 'fixtures', 'maelstrom-nodes', `${node}.mjs`)
   const options = ['--node-count', '2', '--time-limit', '2', '--rate', '200']
-  const { code, out, err, dir } = await runBuilt(['maelstrom', 'test', '-w', workload, '--bin', bin, '--strict', ...options])
+  const { code, out, err, dir } = await runBuilt(['maelstrom', 'test', '-w', workload, '--bin', bin, ...options])
   expect(code, out + err).toBe(0)
   expect(readFileSync(join(dir, 'store', 'latest', 'results.edn'), 'utf8')).toContain(field)
 })

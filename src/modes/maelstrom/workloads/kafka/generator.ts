@@ -2,8 +2,8 @@
 
 import { TransactionGenerator } from '../../../../models/transaction-generator.ts'
 import type { Random } from '../../../../protocol/random.ts'
-import { kafkaRounds } from '../strict-rounds.ts'
-import type { Completion, Generator, StrictRounds, WorkloadOperation, WorkloadOptions } from '../types.ts'
+import { kafkaRounds } from '../extra-rounds.ts'
+import type { Completion, ExtraRounds, Generator, WorkloadOperation, WorkloadOptions } from '../types.ts'
 import { highestOffsets, type Offsets, raiseOffset } from './offsets.ts'
 
 // These figures are those of Jepsen's Kafka test, which Maelstrom runs.
@@ -21,7 +21,7 @@ const CRASH: WorkloadOperation = { f: 'crash', value: null }
 const POLL: WorkloadOperation = { f: 'poll', value: [['poll']] }
 
 export class KafkaGenerator implements Generator {
-  readonly strictRounds: StrictRounds
+  readonly extraRounds: ExtraRounds
   readonly #random: Random
   readonly #steps: TransactionGenerator
   readonly #crashProbability: number
@@ -36,7 +36,7 @@ export class KafkaGenerator implements Generator {
   constructor(options: WorkloadOptions, random: Random, firstValue: number) {
     this.#random = random
     this.#steps = new TransactionGenerator(options, random, Math.max(1, firstValue))
-    this.strictRounds = kafkaRounds(options, this.#steps)
+    this.extraRounds = kafkaRounds(options, this.#steps)
     const crashesPerSecond = options.concurrency / SECONDS_BETWEEN_CRASHES_OF_A_CLIENT
     this.#crashProbability = Math.min(MAX_CRASH_PROBABILITY, crashesPerSecond / (options.rate ?? DEFAULT_RATE))
   }
