@@ -26,7 +26,7 @@ export type Outcome =
 export interface VerdictDetails {
   /** One sentence: the violation, the reason for `unknown`, or what was checked. */
   readonly why: string
-  /** A code that tells the violations of one check apart, such as `stale`, an anomaly of Elle, or the name of a rule. */
+  /** A code that tells the violations of one check apart, such as `stale`, an anomaly of Elle, or the name of a rule. See also `VACUOUS`. */
   readonly kind?: string
   /** The smallest set of events found that shows the violation, in time order. Empty unless invalid. */
   readonly witness: readonly HistoryEvent[]

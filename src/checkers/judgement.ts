@@ -18,6 +18,13 @@ export function undecided(why: string): Judgement {
   return { verdict: 'unknown', why, witness: [] }
 }
 
+/** The `kind` of an `unknown` whose only reason is that nothing happened which could have broken the rule. */
+export const VACUOUS = 'vacuous'
+
+export function vacuous(why: string): Judgement {
+  return { ...undecided(why), kind: VACUOUS }
+}
+
 /** `proof` must be a violation by itself. */
 export function invalid(why: string, proof: readonly HistoryOperation[]): Judgement {
   return { verdict: 'invalid', why, witness: eventsOfOperations(proof) }

@@ -1,8 +1,10 @@
 /** Adapts the consistency check of a store that one mode defines for itself to the `Checker` interface. */
+
 import type { HistoryOperation } from '../history/operation-pairing.ts'
 import type { ModeStore, RecordedOperation, StoreVerdict } from '../protocol/mode-specific-store.ts'
 import type { Checker } from './checker.ts'
 import { describeClient } from './explain/violation-phrases.ts'
+import { vacuous } from './judgement.ts'
 import { countsOf, dataOperations, isUnansweredRead, witnessOf } from './operation-helpers.ts'
 import { type RecordedTransaction, recordedTransactions } from './transactions/recorded/recorded-transactions.ts'
 
@@ -30,8 +32,7 @@ export function modeStoreChecker(store: ModeStore): Checker {
         return isAbsent ? [] : [store.check(keyOperations.map(([item]) => item))]
       })
       const worst = verdicts.find(({ verdict }) => verdict === 'invalid') ?? verdicts.find(({ verdict }) => verdict === 'unknown')
-      if (verdicts.length === 0)
-        return { verdict: 'unknown', why: `no operation was recorded for the check ${name}`, witness: [], ...counts }
+      if (verdicts.length === 0) return { ...vacuous(`no operation was recorded for the check ${name}`), ...counts }
       const { verdict, why, witness: shown } = worst ?? { verdict: 'valid', why: verdicts.map((item) => item.why).join('; '), witness: [] }
       return { verdict, why, witness: witnessOf(shown.map((item) => byView.get(item))), ...counts }
     },

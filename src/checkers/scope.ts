@@ -1,16 +1,19 @@
 /** The rule that all checks share: `valid` is said only of a scope that was judged whole. */
 import { plural } from '../util/plural.ts'
 import type { Verdict } from './checker.ts'
+import { VACUOUS } from './judgement.ts'
 
 /**
  * Adds to a verdict what its check left out, such as `2 table statements were not judged`. That turns `valid` into `unknown`. A violation
  * stands, since the clients did observe it.
  */
-export function withLeftOut<V extends Pick<Verdict, 'verdict' | 'why' | 'leftOut'>>(verdict: V, leftOut: readonly string[]): V {
+export function withLeftOut<V extends Pick<Verdict, 'verdict' | 'kind' | 'why' | 'leftOut'>>(verdict: V, leftOut: readonly string[]): V {
   if (leftOut.length === 0) return verdict
   const all = [...(verdict.leftOut ?? []), ...leftOut]
   if (verdict.verdict === 'invalid') return { ...verdict, leftOut: all }
-  if (verdict.verdict === 'unknown') return { ...verdict, leftOut: all, why: [verdict.why, ...leftOut].join('; ') }
+  // What was left out may have broken the rule, so the verdict is no longer vacuous.
+  const kind = verdict.kind === VACUOUS && { kind: undefined }
+  if (verdict.verdict === 'unknown') return { ...verdict, ...kind, leftOut: all, why: [verdict.why, ...leftOut].join('; ') }
   return { ...verdict, leftOut: all, verdict: 'unknown', why: `${leftOut.join('; ')}. The rest of the check passed: ${verdict.why}` }
 }
 

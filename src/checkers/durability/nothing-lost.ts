@@ -2,7 +2,7 @@ import type { HistoryEvent } from '../../history/event-types.ts'
 import { plural } from '../../util/plural.ts'
 import type { Checker, CheckLimits, Verdict } from '../checker.ts'
 import { describeUnreadKeys } from '../explain/value-format.ts'
-import { conclude, EXPLAINED, judgeAll, judgeEach, undecided } from '../judgement.ts'
+import { conclude, EXPLAINED, judgeAll, judgeEach, undecided, vacuous } from '../judgement.ts'
 import { BUILT_IN_KV, isMutation, type KvOperation, stepsByKey } from '../linearizability/register-model.ts'
 import { dataOperations } from '../operation-helpers.ts'
 import { hasLineage } from '../versions/version-graph.ts'
@@ -30,7 +30,7 @@ function checkNothingLost(history: readonly HistoryEvent[], limits: CheckLimits)
   const unread = keys.filter(({ read, acknowledged }) => acknowledged.some(({ end }) => end > (read?.begin ?? -1))).map(({ key }) => key)
   const count = keys.reduce((sum, { acknowledged }) => sum + acknowledged.length, 0)
   const judgement = judgeAll(
-    () => (count === 0 ? undecided('no write was acknowledged, so none could be lost') : EXPLAINED),
+    () => (count === 0 ? vacuous('no write was acknowledged, so none could be lost') : EXPLAINED),
     () => (unread.length > 0 ? undecided(describeUnreadKeys(unread)) : EXPLAINED),
     () => judgeEach(keys, ({ key, steps, read }) => (read === undefined ? EXPLAINED : judgeLastRead({ key, steps, read, limits }))),
   )

@@ -4,6 +4,7 @@ import { isAnswered, NO_ANSWER } from '../answers.ts'
 import type { Checker, CheckLimits, Verdict } from '../checker.ts'
 import { explainDuplicateWrite } from '../explain/duplicate-writes.ts'
 import { explainNonLinearizable } from '../explain/linearizability-violation.ts'
+import { VACUOUS, vacuous } from '../judgement.ts'
 import { type Counts, dataOperations } from '../operation-helpers.ts'
 import { nothingJudged } from '../scope.ts'
 import { BUILT_IN_KV, eventsOfSteps, type KvSemantics } from './register-model.ts'
@@ -48,7 +49,7 @@ export function judgeSteps(table: StepTable, counts: Counts, limits: CheckLimits
 /** A violation stands without an answer: `cas-register-strict` takes every failed `cas` for a refusal, whatever its error. */
 function checkAnsweredSteps(table: StepTable, counts: Counts, limits: CheckLimits): Verdict {
   const checked = checkSteps(table, counts, limits)
-  return checked.verdict !== 'valid' || hasAnswer(table) ? checked : { ...nothingJudged(NO_ANSWER), ...counts }
+  return checked.verdict !== 'valid' || hasAnswer(table) ? checked : { ...nothingJudged(NO_ANSWER), kind: VACUOUS, ...counts }
 }
 
 function hasAnswer(table: StepTable): boolean {
@@ -58,7 +59,7 @@ function hasAnswer(table: StepTable): boolean {
 
 /** Checks each key separately, which suffices because linearizability is a local property. Keys that are cheap to check come first. */
 function checkSteps(table: StepTable, counts: Counts, limits: CheckLimits): Verdict {
-  if (table.isEmpty) return { verdict: 'unknown', why: 'no operations were recorded, so nothing can be judged', witness: [], ...counts }
+  if (table.isEmpty) return { ...vacuous('no operations were recorded, so nothing can be judged'), ...counts }
   const keys = table.rowsByKey()
   const budget = new SearchBudget(limits)
   const needSearch: { readonly rows: Rows; readonly steps: number }[] = []

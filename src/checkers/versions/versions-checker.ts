@@ -5,7 +5,7 @@ import { plural } from '../../util/plural.ts'
 import type { Checker, Verdict } from '../checker.ts'
 import { describeUnreadKeys, formatPercentOf, nameOfOperation } from '../explain/value-format.ts'
 import { describeOperation, describeRead, operationTimeFormatter, timeOf, titledViolation } from '../explain/violation-phrases.ts'
-import { EXPLAINED, invalid, type Judgement, judgeAll, judgeEach, undecided, valid } from '../judgement.ts'
+import { EXPLAINED, invalid, type Judgement, judgeAll, judgeEach, undecided, vacuous, valid } from '../judgement.ts'
 import { dataOperations } from '../operation-helpers.ts'
 import { countKinds, withLeftOut } from '../scope.ts'
 import { MEMBERSHIP_OPERATIONS } from '../subhistory-check.ts'
@@ -66,7 +66,7 @@ export function checkVersions(history: readonly HistoryEvent[], scope: 'losses' 
 }
 
 function judgeEvidence(written: readonly WriteOutcomes[]): Judgement {
-  if (written.length === 0) return undecided('no write was acknowledged, so none could be lost')
+  if (written.length === 0) return vacuous('no write was acknowledged, so none could be lost')
   const unread = written.filter((key) => key.unread).map(({ graph }) => graph.key)
   return unread.length > 0 ? undecided(describeUnreadKeys(unread)) : EXPLAINED
 }

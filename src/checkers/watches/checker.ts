@@ -10,7 +10,7 @@ import { plural } from '../../util/plural.ts'
 import type { Checker, Verdict } from '../checker.ts'
 import { formatHistoryValue } from '../explain/value-format.ts'
 import { describeClient } from '../explain/violation-phrases.ts'
-import { EXPLAINED, invalid, type Judgement, judgeAll, judgeEach, undecided, valid } from '../judgement.ts'
+import { EXPLAINED, invalid, type Judgement, judgeAll, judgeEach, undecided, vacuous, valid } from '../judgement.ts'
 import { countsOf, dataOperations, witnessOf } from '../operation-helpers.ts'
 import { withLeftOut } from '../scope.ts'
 import {
@@ -79,7 +79,7 @@ function judge(watches: readonly RecordedWatch[], writes: readonly RecordedWrite
 
 function summarize(watches: readonly RecordedWatch[], undelivered: number): Judgement {
   const delivered = watches.reduce((sum, { deliveries }) => sum + deliveries.length, 0)
-  if (delivered === 0) return undecided('no watch delivered an event, so nothing can be judged')
+  if (delivered === 0) return vacuous('no watch delivered an event, so nothing can be judged')
   const resumed = watches.flatMap(({ deliveries }) => deliveries.filter(({ after }) => after === 'resumed')).length
   const compacted = watches.filter(({ compaction }) => compaction !== null).length
   const clauses = [

@@ -3,7 +3,7 @@ import type { HistoryEvent } from '../../../history/event-types.ts'
 import { pairOperations } from '../../../history/operation-pairing.ts'
 import { plural } from '../../../util/plural.ts'
 import type { CheckLimits, Verdict } from '../../checker.ts'
-import { valid } from '../../judgement.ts'
+import { vacuous, valid } from '../../judgement.ts'
 import { dataOperations } from '../../operation-helpers.ts'
 import { withLeftOut } from '../../scope.ts'
 import { ANOMALIES_BY_SEVERITY, forbiddenBy } from '../consistency-models.ts'
@@ -63,7 +63,7 @@ export function checkIsolation(
   const totals = forbidden.has('G-single-item') ? judgeTotals(onKeys, deadlineMs) : null
   if (totals?.verdict === 'invalid') return conclude({ ...totals, why: `not ${models.join(' or ')}: ${totals.why}` })
   const committed = transactions.filter(hasCommittedSteps).length
-  if (committed === 0) return conclude({ verdict: 'unknown', why: 'no transaction that can be judged has committed' })
+  if (committed === 0) return conclude(vacuous('no transaction that can be judged has committed'))
   if (searches.some(({ isComplete }) => !isComplete))
     return conclude({ verdict: 'unknown', why: 'the check timed out while searching for a dependency cycle between transactions' })
   if (!transactions.some(hasCommittedRead))

@@ -4,7 +4,7 @@ import { availableChecker, RESPONSE_DEADLINE_NS } from '../../../checkers/availa
 import { checkCatalog } from '../../../checkers/catalog.ts'
 import type { CheckContext, CheckSpec, Verdict } from '../../../checkers/checker.ts'
 import { coverageOf, joinEvidence } from '../../../checkers/evidence.ts'
-import { judgeEach } from '../../../checkers/judgement.ts'
+import { judgeEach, VACUOUS } from '../../../checkers/judgement.ts'
 import { nothingJudged, withLeftOut } from '../../../checkers/scope.ts'
 import { storeOfOperation } from '../../../checkers/subhistory-check.ts'
 import { TRANSACTIONS } from '../../../checkers/transactions/recorded/check-specs.ts'
@@ -96,7 +96,7 @@ function weigh({ changes }: Run, name: string, verdict: Verdict): Verdict {
   const change = name === INVARIANTS_CHECK ? changes.last : changes.lastDisturbance
   switch (coverageOf(verdict.evidence, change)) {
     case 'none':
-      return withLeftOut(verdict, [`"${name}" had nothing to judge`])
+      return { ...withLeftOut(verdict, [`"${name}" had nothing to judge`]), kind: VACUOUS }
     case 'stale':
       return { ...verdict, notJudged: `nothing was judged after "${change?.text}"` }
     case 'current':
@@ -272,7 +272,7 @@ function findChecker({ mode }: Run, name: string): CheckSpec {
 }
 
 function emptyHistoryVerdict(name: string): Verdict {
-  return nothingJudged(`no operation was acknowledged, so "${name}" has nothing to check`)
+  return { ...nothingJudged(`no operation was acknowledged, so "${name}" has nothing to check`), kind: VACUOUS }
 }
 
 /**
