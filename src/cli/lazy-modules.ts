@@ -40,7 +40,8 @@ async function loadCourse(): Promise<Course> {
 
 const runSimulated: SimulatedLabRunner = async (...args) => (await import('../simulated-lab/thread-pool.ts')).runSimulatedLab(...args)
 
-const markSimulated: SubmissionRunner = async (...args) => (await import('../simulated-lab/thread-pool.ts')).runSimulatedSubmission(...args)
+export const markSimulated: SubmissionRunner = async (...args) =>
+  (await import('../simulated-lab/thread-pool.ts')).runSimulatedSubmission(...args)
 
 async function loadPageServices(): Promise<PageServices> {
   const { replaySimulatedAttacks } = await import('../simulated-lab/thread-pool.ts')

@@ -10,6 +10,7 @@ import { UsageError } from '../../lab/usage-error.ts'
 import { isServicePath } from '../../modes/mode-path.ts'
 import { commandHint, shellQuote } from '../../util/io/command-hint.ts'
 import { type CliContext, printLines } from '../context.ts'
+import { markSimulated } from '../lazy-modules.ts'
 
 export interface NewFlags {
   readonly challenge?: true
@@ -25,7 +26,6 @@ const TEMPLATE = `---
 title: My first lab
 mode: raft
 nodes: 3
-strict: true
 ---
 # My first lab
 Three servers agree on one store. One of them may fail.
@@ -52,7 +52,7 @@ export async function newCommand(context: CliContext, file: string, flags: NewFl
   if (autograder) {
     if (applications || service || protocol || exercise !== undefined)
       throw new UsageError('--autograder cannot be combined with --applications, --service, --protocol or --exercise')
-    printLines(context.stdout, await (await import('../../course/scaffolding/new-autograder.ts')).newAutograder(file))
+    printLines(context.stdout, await (await import('../../course/scaffolding/new-autograder.ts')).newAutograder(file, markSimulated))
     return 0
   }
   if (applications && (service || protocol || exercise !== undefined))

@@ -14,8 +14,8 @@ export interface ClassSubmission extends StudentName, Fingerprinted, WithWords {
 /** What one kind of key adds to the shared steps. */
 export interface Marker<Submission extends ClassSubmission = ClassSubmission> {
   submissionsIn(slice: CiSlice | undefined): readonly Submission[]
-  /** Throws UsageError if the key cannot mark. All keys are checked before the first row is written. */
-  checkKey?(): Promise<void>
+  /** Throws UsageError if the key cannot mark, and otherwise returns warnings about it. All keys are checked before the first row is written. */
+  checkKey?(): Promise<readonly string[]>
   mark(submissions: readonly Submission[], progress: MarkingProgress<Submission>): Promise<void>
 }
 
@@ -49,8 +49,8 @@ export async function markClass(
   ]
   // The command line names only the folders of some inputs, so the guard is asked again about the files that were found.
   guardOutputs(outputs, { paths: [...inputs, ...found.submissions], role: 'a submission or the answer key' })
-  const warnings = single === undefined ? warningsAbout(found, [...inputs, ...outputs.map(({ path }) => path)]) : []
-  for (const { marker } of labs) await marker.checkKey?.()
+  const warnings = single === undefined ? [...warningsAbout(found, [...inputs, ...outputs.map(({ path }) => path)])] : []
+  for (const { marker } of labs) warnings.push(...((await marker.checkKey?.()) ?? []))
   const shares = labs.map(({ marker, ...lab }) => ({ marker, lab, inSlice: marker.submissionsIn(request.shard) }))
   const handIns = shares.flatMap(({ lab, inSlice }) => inSlice.map((submission) => ({ ...submission, ...lab })))
   const stored = request.continueTable?.(handIns, names) ?? new Set()
@@ -75,8 +75,6 @@ export async function markClass(
     results.push(...submissions.flatMap((submission) => marked.get(submission) ?? []))
     if (signal.aborted) break
   }
-  // A platform shows its output to the student, who must not see a hidden check.
-  const keyWarnings = single === undefined ? keyWarningsOf(results) : []
   // The copy of a link may be in another slice, or may have been marked before.
   const copyWarnings = labs.flatMap(({ lab, marker }) => warningsOfEqualWords(lab, marker.submissionsIn(undefined)))
   const students = new Set(due.map(({ student }) => student))
@@ -85,17 +83,10 @@ export async function markClass(
     labs: labs.map(({ lab }) => lab),
     students: students.size,
     alreadyMarked: new Set(handIns.map(({ student }) => student)).size - students.size,
-    warnings: [...warnings, ...keyWarnings, ...copyWarnings],
+    warnings: [...warnings, ...copyWarnings],
     code: signal.aborted ? exit.interrupted : combineExitCodes(results.map((result) => exitCodeOf(result, request))),
     ms: performance.now() - startedMs,
   }
-}
-
-/** A check may give away its points only after a certain solution, so each warning names the first student whose run showed it. */
-function keyWarningsOf(results: readonly StudentMarked[]): string[] {
-  const texts = new Set(results.flatMap(({ keyWarnings = [] }) => keyWarnings))
-  const studentOf = (text: string): string | undefined => results.find(({ keyWarnings }) => keyWarnings?.includes(text))?.student
-  return [...texts].map((text) => `in the answer key, ${text} (seen in the run of ${studentOf(text)})`)
 }
 
 function exitCodeOf({ rows, hasUnsavedRun }: StudentMarked, { isDecided }: MarkRequest): number {

@@ -2,6 +2,7 @@
 import { runOptionsForLab } from '../../lab/suites/run-labs.ts'
 import { type CiSlice, ciSliceOf } from '../../util/ci-slice.ts'
 import type { AnswerKey } from './answer-key.ts'
+import { checkExerciseKey } from './exercise-key-check.ts'
 import type { ClassSubmission, Marker } from './mark-class.ts'
 import type { MarkRequest } from './marking-types.ts'
 import { concurrencyLimitsFor } from './runs/host-capacity.ts'
@@ -24,6 +25,8 @@ export function exerciseMarker(
   for (const labRun of key.source.lab.runs) runOptionsForLab({ source: key.source, labRun }, { ...request, seed: '0' })
   const parsed = files.map((file) => ({ ...file, ...fingerprintsOf(key.source.text, file, []), ...parseSubmission(key, file, request) }))
   return {
+    // A platform's key has no solution to try, and `new --autograder` has checked it.
+    checkKey: async () => (request.single === undefined ? checkExerciseKey(key, runSimulated ?? runSubmission, signal) : []),
     submissionsIn: (slice) => submissionsInSlice(parsed, slice),
     mark: async (submissions, progress) => {
       const processes = new RunnerPool()

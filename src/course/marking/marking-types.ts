@@ -78,7 +78,7 @@ export interface MarkResult {
   readonly labs?: readonly string[]
   readonly students: number
   readonly alreadyMarked?: number
-  /** About entries of the class folder that have no row, and checks of the key that cannot fail. */
+  /** About entries of the class folder that have no row, and checks of the key that pass without any work. */
   readonly warnings?: readonly string[]
   /** The exit code: 0 whatever the marks are, 3 if the marking machine had a failure, 130 if interrupted. */
   readonly code: number
@@ -96,8 +96,6 @@ export interface StudentMarked {
   readonly notes?: readonly string[]
   /** Problems of the host machine that occurred during marking. They cost the student no points. */
   readonly incidents: readonly string[]
-  /** The checks of the answer key that could not fail for this submission. */
-  readonly keyWarnings?: readonly string[]
   /** Whether the machine failed to store a run for the teacher. */
   readonly hasUnsavedRun?: boolean
   readonly reproduceCommands: readonly string[]

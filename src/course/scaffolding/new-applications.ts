@@ -8,19 +8,12 @@ import { commandHint, shellQuote } from '../../util/io/command-hint.ts'
 import { makeFolder } from '../../util/io/make-folder.ts'
 import { writeNewFile } from './create-without-overwrite.ts'
 
-/** The lessons are the user's starting point for tests, so their copies are strict. */
-function copyOf(file: string): string | Buffer {
-  if (!file.endsWith('.md')) return readFileSync(file)
-  const text = readFileSync(file, 'utf8')
-  return /^strict:/m.test(text) ? text : text.replace(/^mode:.*$/m, '$&\nstrict: true')
-}
-
 /** Writes all files, or none if one of them exists. */
 function copyFiles(source: string, files: readonly string[], target: string): void {
   for (const name of files) makeFolder(dirname(join(target, name)))
   const taken = files.map((name) => join(target, name)).find((path) => lstatSync(path, { throwIfNoEntry: false }) !== undefined)
   if (taken !== undefined) throw new UsageError(`${taken} already exists`)
-  for (const name of files) writeNewFile(join(target, name), copyOf(join(source, name)))
+  for (const name of files) writeNewFile(join(target, name), readFileSync(join(source, name)))
 }
 
 /** Returns the lines to print. */

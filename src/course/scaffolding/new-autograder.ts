@@ -5,17 +5,20 @@ import { join, posix } from 'node:path'
 import { UsageError } from '../../lab/usage-error.ts'
 import { packagePath, packageVersion } from '../../package.ts'
 import { makeFolder } from '../../util/io/make-folder.ts'
+import { checkExerciseKey } from '../marking/exercise-key-check.ts'
 import { classroom50Script, runAutograderScript, SETUP_SCRIPT } from '../marking/platforms/launch-scripts.ts'
 import { packKey } from '../marking/platforms/packed-key.ts'
 import { CLASSROOM50_MAX_MIB } from '../marking/platforms/platform-limits.ts'
 import { type PackedFile, zipOf } from '../marking/platforms/zip-writer.ts'
+import type { SubmissionRunner } from '../marking/runs/run-in-one-mode.ts'
 import { writeNewFile } from './create-without-overwrite.ts'
 
 /** Writes the folder `NAME-autograder`, and returns the lines to print. */
-export async function newAutograder(given: string): Promise<string[]> {
-  const { name, path, files, publicFiles, hasHidden, warnings = [] } = await packKey(given)
+export async function newAutograder(given: string, runSimulated: SubmissionRunner): Promise<string[]> {
+  const { name, path, files, publicFiles, hasHidden, warnings = [], answerKey } = await packKey(given)
   const target = `${name}-autograder`
   if (existsSync(target)) throw new UsageError(`${target} already exists`)
+  const keyWarnings = answerKey === undefined ? [] : await checkExerciseKey(answerKey, runSimulated, new AbortController().signal)
   const key = posix.join('key', path)
   const program = below('splitbrain', programFiles())
   const scripts = [
@@ -29,6 +32,7 @@ export async function newAutograder(given: string): Promise<string[]> {
     ...warnings.map(
       (warning) => `warning: ${warning}. Shorten the answer key, or raise the platform's limits. See docs/teaching/platforms.md#limits`,
     ),
+    ...keyWarnings.map((warning) => `warning: ${warning}`),
     `Gradescope: upload ${join(target, 'gradescope.zip')}`,
   ]
   if (publicFiles === null)

@@ -17,6 +17,11 @@ export function verifiedClusters({ best }: Challenge): number {
   return best + 5
 }
 
+/** Returns the moves of a player who only waits. They must not win. */
+export function idleMovesOf({ best }: Challenge): readonly string[] {
+  return Array(Math.max(IDLE_MOVES, best)).fill('wait 1s')
+}
+
 /** Records the results in `states`. The winning attack comes last, so that the run folder holds it. */
 export async function verifyChallenge(on: ChallengeLab, runner: BlockRunner, states: readonly BlockState[]): Promise<void> {
   const { lab, challenge, signal } = on
@@ -28,7 +33,10 @@ export async function verifyChallenge(on: ChallengeLab, runner: BlockRunner, sta
     await work(stateOf(block))
     runner.end(stateOf(block))
   }
-  const idle = await Attempt.replay(on, Array(Math.max(IDLE_MOVES, challenge.best)).fill({ command: lab.parse('wait 1s') }))
+  const idle = await Attempt.replay(
+    on,
+    idleMovesOf(challenge).map((line) => ({ command: lab.parse(line) })),
+  )
   const needless = await findNeedlessMove(on)
   const unanswered = attack.steps.map(({ command }) => ({ command, answer: null }))
   const repaired = repair?.known ? await testRepair(on, repair.service, repair.known, unanswered) : null

@@ -1,4 +1,5 @@
-/** Plays a challenge's own solution, so that `page` and `mark` refuse a challenge that its key cannot win. */
+/** Plays a challenge's own solution, so that `page` and `mark` refuse a challenge that its key cannot win, or that needs no attack. */
+import { idleMovesOf } from '../../../lab/challenge/verify-challenge.ts'
 import { lineOf } from '../../../lab/language/challenge/challenge-rules.ts'
 import type { Challenge, LabStep } from '../../../lab/language/lab-file/lab-file-types.ts'
 import type { LabSource } from '../../../lab/suites/lab-loader.ts'
@@ -21,14 +22,16 @@ export async function checkOwnSolution(
 ): Promise<void> {
   const attack = challenge.attack.steps
   const why = await inTemporaryFolder(async (baseDir) => {
-    const play = (steps: readonly LabStep[]): Promise<ReplayResult> => {
-      const lines = steps.map(({ command }) => lineOf(command))
-      return replay({ source: portableSourceOf(source), games: [{ lines, from: 'lab' }], baseDir }, signal)
-    }
+    const playLines = (lines: readonly string[]): Promise<ReplayResult> =>
+      replay({ source: portableSourceOf(source), games: [{ lines, from: 'lab' }], baseDir }, signal)
+    const play = (steps: readonly LabStep[]): Promise<ReplayResult> => playLines(steps.map(({ command }) => lineOf(command)))
     try {
       const result = await play([...attack, ...(challenge.repair?.block.steps ?? [])])
       const lost = rounds.find((round) => result[round].passed !== true)
-      if (lost === undefined) return undefined
+      if (lost === undefined) {
+        const isWonIdly = (await playLines(idleMovesOf(challenge))).attack.passed === true
+        return isWonIdly ? 'waiting alone meets its goal' : undefined
+      }
       // After a lost attack the repair is refused, which would distract from the cause.
       const { text, failedMoves = [] } = lost === 'attack' ? (await play(attack)).attack : result.repair
       return [`its own ${lost} does not pass: ${text}`, ...failedMoves].join('\n  ')
@@ -39,6 +42,6 @@ export async function checkOwnSolution(
   if (why === undefined || signal.aborted) return
   const check = commandHint(`splitbrain run ${shellQuote(source.file)}`)
   throw new UsageError(
-    `${source.file} cannot be the key of a challenge, because ${why}\nPut a winning solution into its todo blocks, and check it with: ${check}`,
+    `${source.file} cannot be the key of a challenge, because ${why}\nGive it a goal that needs an attack, put a winning solution into its todo blocks, and check it with: ${check}`,
   )
 }

@@ -71,7 +71,7 @@ export function attackMarker(
     })
   }
   return {
-    checkKey: () => checkOwnSolution(source, challenge, rounds, replay, signal),
+    checkKey: () => checkOwnSolution(source, challenge, rounds, replay, signal).then(() => []),
     submissionsIn: (slice) => ciSliceOf(all, slice),
     mark: (submissions, progress) => inTemporaryFolder((folder) => markAll(submissions, progress, folder)),
   }

@@ -8,7 +8,7 @@ import { UsageError } from '../../../lab/usage-error.ts'
 import { findModeEntry } from '../../../modes/mode-table.ts'
 import { splitLines } from '../../../util/markdown/front-matter.ts'
 import { CHALLENGES, findChallengeKey, findExercise, HIDDEN_STAGES, noExerciseMessage, SKELETON } from '../../exercise-lookup.ts'
-import { loadAnswerKey } from '../answer-key.ts'
+import { type AnswerKey, loadAnswerKey } from '../answer-key.ts'
 import { parseExerciseFence } from '../exercise-block-finder.ts'
 import { removeHiddenChecks } from '../handout.ts'
 import { replaceFenceBodies } from '../handout-filling.ts'
@@ -28,6 +28,8 @@ export interface PackedKey {
   readonly hasHidden: boolean
   /** What the teacher must change on the platform before the key can be marked there. */
   readonly warnings?: readonly string[]
+  /** Set for a lab. Unlike `files`, it has the solution. */
+  readonly answerKey?: AnswerKey
 }
 
 export async function packKey(given: string): Promise<PackedKey> {
@@ -87,7 +89,8 @@ function warningsAbout(challenges: readonly KeyChallenge[]): string[] {
 }
 
 async function packLab(file: string): Promise<PackedKey> {
-  const { source, todos, checks } = await loadAnswerKey(file)
+  const answerKey = await loadAnswerKey(file)
+  const { source, todos, checks } = answerKey
   if (source.lab.runs[0]?.challenge !== undefined)
     throw new UsageError(`${file} is a challenge lab. Marking it needs its solution, which an autograder must not hold. Use "mark --csv"`)
   const own = source.lab.runs.find(({ mode }) => findModeEntry(mode) == null)
@@ -109,6 +112,7 @@ async function packLab(file: string): Promise<PackedKey> {
     files: [{ name, content }, ...filesIn(dirname(file), ['setup.sh'])],
     publicFiles: isJudgedOpenly ? [{ name, content: removeHiddenChecks(content) }] : null,
     hasHidden: checks.some(({ hidden }) => hidden),
+    answerKey,
   }
 }
 

@@ -16,6 +16,7 @@ import { groupByStudent } from '../submissions/student-grouping.ts'
 import { chooseProgram, programRanker } from '../submissions/upload-choice.ts'
 import { fingerprintsOf } from '../submissions/work-fingerprint.ts'
 import { type Exercise, readExercise } from './exercise-loader.ts'
+import { refuseSolvedSkeleton } from './skeleton-check.ts'
 import { copySubmission, stagingFolder, writeStageFile } from './stage-file-generator.ts'
 import { limitsFor, type StageLimits, type StageOptions } from './stage-messages-and-limits.ts'
 import { runStage, type StageOutcome } from './stage-process.ts'
@@ -48,6 +49,10 @@ export async function markPrograms(
   ])
   const all = classWork.chosen.get(lab) ?? []
   const marker: Marker<ProgramSubmission> = {
+    checkKey: async () => {
+      if (request.single === undefined) await refuseSolvedSkeleton(exercise, request, signal)
+      return []
+    },
     submissionsIn: (slice) => ciSliceOf(all, slice).map((one) => ({ ...one, ...fingerprintsOf([...exercise.provided], one) })),
     mark: async (submissions, progress) => {
       // The workers share one iterator, so each submission goes to one of them.

@@ -62,6 +62,7 @@ async function shrinkSeed({ seed, limitMs }: NonNullable<StageOptions['shrink']>
 async function runSeeds(): Promise<StageReport> {
   const mode = await loadSubmission()
   const thin: number[] = []
+  let undecidedSeed: number | null = null
   const unseen = new Set(mode.situations?.map(({ name }) => name))
   for (let seed = 1; seed <= job.seeds; seed++) {
     Atomics.store(current, 0, seed)
@@ -71,7 +72,7 @@ async function runSeeds(): Promise<StageReport> {
     if (violation !== undefined)
       return { kind: 'failed', seed, cause: 'violation', why: `broke "${violation.invariant}": ${violation.why}` }
     if (refusal !== undefined) return { kind: 'failed', seed, why: `no verdict, because ${describeRefusal(refusal)}` }
-    if (verdict === 'unknown') return { kind: 'failed', seed, why: 'a checker could not decide whether the history is correct' }
+    if (verdict === 'unknown') undecidedSeed ??= seed
     if (verdict === 'thin') thin.push(seed)
     if (simExitCode({ done: job.seeds, invalid: [], unknown: [], thin }) !== 0)
       return {
@@ -87,7 +88,8 @@ async function runSeeds(): Promise<StageReport> {
       seed: null,
       why: `"${missed}" must happen at least once, but happened in none of the ${job.seeds} simulated runs`,
     }
-  return { kind: 'passed' }
+  if (undecidedSeed === null) return { kind: 'passed' }
+  return { kind: 'failed', seed: undecidedSeed, cause: 'undecided', why: 'a checker could not decide whether the history is correct' }
 }
 
 function report(message: StageReport): void {

@@ -26,8 +26,8 @@ export interface StageLimits {
 export interface StageFailure {
   readonly why: string
   readonly seed: number | null
-  /** `violation`: the seed broke a rule, so its run can be shrunk. `aborted`: the marker stopped the stage. */
-  readonly cause?: 'violation' | 'aborted'
+  /** `violation`: the seed broke a rule, so its run can be shrunk. `undecided`: a checker gave up. `aborted`: the marker stopped the stage. */
+  readonly cause?: 'violation' | 'undecided' | 'aborted'
   readonly steps?: readonly string[]
 }
 

@@ -98,7 +98,6 @@ export class SubmissionGroup {
       file,
       rows,
       incidents: [...new Set(incidents)],
-      keyWarnings: vacuousChecks(submission, attempts),
       reproduceCommands: reproduceWorstRun(samples),
       hasUnsavedRun,
       ms: this.#ms,
@@ -129,14 +128,6 @@ export class SubmissionGroup {
     }
     this.#ms += performance.now() - startedMs
   }
-}
-
-/** Describes the comparisons in the key's `check` blocks that could not fail, and so gave their points to any solution. */
-function vacuousChecks({ taken }: ParsedSubmission, attempts: readonly MarkingAttempt[]): string[] {
-  const blocks = (taken?.lab?.runs ?? []).flatMap(({ parts }) => parts)
-  const lines = blocks.flatMap((part) => (part.kind === 'lab' && part.role.kind === 'check' ? part.steps.map(({ line }) => line) : []))
-  const warnings = attempts.flatMap(({ suites }) => suites).flatMap((suite) => suite.warnings ?? [])
-  return warnings.flatMap(({ code, line = 0, message }) => (code === 'constant-comparison' && lines.includes(line) ? [message] : []))
 }
 
 /** Scores an attempt for one student, with line numbers that refer to that student's file. */

@@ -1,6 +1,7 @@
 /** Converts the results of a lab run into points. Each `lab check` block earns all of its points or none. */
+import { VACUOUS } from '../../../checkers/judgement.ts'
 import type { LabBlock } from '../../../lab/language/lab-file/lab-file-types.ts'
-import { statusOfCheck } from '../../../report/exit-codes.ts'
+import { hasStrictWarning, statusOfCheck } from '../../../report/exit-codes.ts'
 import { failureLocation, failureSummary } from '../../../report/formats/reporter-phrases.ts'
 import type { CaseResult, CheckResult, SuiteResult } from '../../../report/result.ts'
 import { type AnswerKey, todoOfRow } from '../answer-key.ts'
@@ -60,30 +61,71 @@ interface BlockOutcome {
   readonly abortingCase: CaseResult | undefined
 }
 
-/** Scores one student block: the sum of its checks that passed in every mode, or 0 if the block itself or an end-of-lab check failed. */
-function scoreTodo(
-  key: AnswerKey,
-  extracted: ExtractedLab,
-  name: string,
-  suites: readonly SuiteResult[],
-): Pick<MarkRow, 'points' | 'failed'> {
+/** A reason against the points of a row. */
+interface Objection {
+  readonly why: string
+  /** False if the lab could not decide, so that the student may deserve the points. */
+  readonly isCertain: boolean
+  /** The one check block whose points are at stake. Without it, all points of the row are. */
+  readonly check?: LabBlock
+}
+
+type Score = Pick<MarkRow, 'points' | 'failed'> & Partial<Pick<MarkRow, 'result'>>
+
+/**
+ * Scores one student block: the sum of its checks that passed in every mode, or 0 if the block itself or an end-of-lab check failed. The
+ * row is not marked if that sum depends on something that is undecided.
+ */
+function scoreTodo(key: AnswerKey, extracted: ExtractedLab, name: string, suites: readonly SuiteResult[]): Score {
+  if (suites.length === 0) return { points: 0, failed: 'it did not run' }
   const { todo, hidden } = todoOfRow(name)
   const outcomes = outcomesOfTodo(extracted, todo, suites).filter(
     ({ block }) => block.role.kind === 'todo' || key.hiddenLines.has(extracted.origins[block.line - 1]?.line ?? 0) === hidden,
   )
-  const failures = outcomes.filter(({ result }) => result.status !== 'passed')
-  const [first] = failures
-  const failedCheck = suites.flatMap((suite) => suite.checks).find((check) => statusOfCheck(check) !== 'passed')
-  if (suites.length === 0 || failures.some(({ block }) => block.role.kind === 'todo') || failedCheck !== undefined)
-    return {
-      points: 0,
-      failed:
-        first !== undefined ? failureReason(first) : failedCheck !== undefined ? finalCheckReason(key, failedCheck) : 'it did not run',
-    }
-  const lost = new Set(failures.map(({ block }) => block.line))
-  const checks = new Map(outcomes.flatMap(({ block }) => (block.role.kind === 'check' ? [[block.line, block.role.points]] : [])))
-  const points = [...checks].reduce((sum, [line, worth]) => sum + (lost.has(line) ? 0 : worth), 0)
-  return { points, failed: first === undefined ? null : failureReason(first) }
+  const objections = [
+    ...outcomes.flatMap((outcome) => objectionToBlock(outcome, outcomes) ?? objectionOfWarning(outcome, extracted) ?? []),
+    ...suites.flatMap(({ checks }) => checks.flatMap((check) => objectionOfFinalCheck(key, check) ?? [])),
+  ]
+  const worthByLine = new Map(outcomes.flatMap(({ block: { line, role } }) => (role.kind === 'check' ? [[line, role.points]] : [])))
+  const pointsDespite = (against: readonly Objection[]): number => {
+    const kept = [...worthByLine].filter(([line]) => against.every(({ check }) => check !== undefined && check.line !== line))
+    return kept.reduce((sum, [, worth]) => sum + worth, 0)
+  }
+  const certain = objections.filter(({ isCertain }) => isCertain)
+  const points = pointsDespite(certain)
+  const doubt = objections.find((objection) => pointsDespite([...certain, objection]) < points)
+  if (doubt !== undefined) return { points: null, result: 'not marked', failed: `undecided: ${doubt.why}` }
+  return { points, failed: certain[0]?.why ?? null }
+}
+
+/** Returns null for a block that passed, and for a check that was skipped because its todo had not passed. */
+function objectionToBlock(outcome: BlockOutcome, ofTodo: readonly BlockOutcome[]): Objection | null {
+  const { block, result, suite, abortingCase } = outcome
+  if (result.status === 'passed') return null
+  const isSkipped = result.status === 'skipped'
+  if (isSkipped && ofTodo.some((other) => other.suite === suite && other.block.role.kind === 'todo' && isFailure(other.result.status)))
+    return null
+  const cause = isSkipped ? abortingCase : result
+  return { why: failureReason(outcome), isCertain: cause?.status !== 'unknown', ...(block.role.kind === 'check' && { check: block }) }
+}
+
+/** A check with a warning has tested less than it seems to. A warning about a student's own command says nothing about the checks. */
+function objectionOfWarning({ block, suite }: BlockOutcome, { origins }: ExtractedLab): Objection | null {
+  if (block.role.kind !== 'check' || !hasStrictWarning(suite)) return null
+  for (const { line } of block.steps) {
+    const warning = suite.warnings?.find((one) => one.line === line)
+    const place = origins[line - 1]
+    if (warning !== undefined && place !== undefined)
+      return { why: `${formatSourceLocation(place)}: ${warning.message}`, isCertain: false, check: block }
+  }
+  return null
+}
+
+/** The final checks only guard against harm, so one that had nothing to judge is no objection. */
+function objectionOfFinalCheck({ source }: AnswerKey, check: CheckResult): Objection | null {
+  const status = statusOfCheck(check)
+  if (status === 'passed' || check.kind === VACUOUS) return null
+  return { why: `${source.file}, at its end: ${check.name}: ${check.verdict}: ${check.why}`, isCertain: status === 'failed' }
 }
 
 /** Collects the results of one student block and its checks in every mode. Each suite has one case per block, in order. */
@@ -111,10 +153,6 @@ function failureReason({ result, suite, abortingCase }: Pick<BlockOutcome, 'resu
 
 function isFailure(status: CaseResult['status']): boolean {
   return status === 'failed' || status === 'unknown'
-}
-
-function finalCheckReason({ source }: AnswerKey, { name, verdict, why }: CheckResult): string {
-  return `${source.file}, at its end: ${name}: ${verdict}: ${why}`
 }
 
 /** Maps the line numbers of the merged lab text back to the student's file and the answer key. */

@@ -1,6 +1,6 @@
 /**
  * Combines the points from all seeds into one row per block. If runs disagree, that is reported instead of averaged. A block without
- * reliable runs is left unmarked.
+ * reliable runs, or with an undecided one, is left unmarked.
  */
 import { type MarkRow, sanitiseLine } from '../mark-row.ts'
 import type { SeedSample } from '../runs/repeat-until-stable.ts'
@@ -32,13 +32,15 @@ function combineBlockMarks(first: MarkRow, all: readonly SeedMark[], minReliable
   const maxPoints = Math.max(0, ...reliable.map(({ row }) => row.points ?? 0))
   const worst = reliable.reduce<MarkRow | null>((low, { row }) => (low === null || (row.points ?? 0) < (low.points ?? 0) ? row : low), null)
   const seeds = all
-    .map(({ sample, row }) => `${sample.attempt.seed}: ${sample.attempt.spoiled === null ? row.points : 'spoiled'}`)
+    .map(({ sample, row }) => `${sample.attempt.seed}: ${sample.attempt.spoiled === null ? (row.points ?? 'undecided') : 'spoiled'}`)
     .join(', ')
   const shared = { ...first, runs: seeds }
   // Look for a run that scored below the others, possibly because of host load.
   const suspect = all.find(({ sample, row }) => sample.doubtful && sample.attempt.spoiled === null && (row.points ?? 0) < maxPoints)
   if (worst === null || reliable.length < minReliableRuns || suspect !== undefined)
     return { ...shared, points: null, result: 'not marked', failed: sanitiseLine(`not marked: ${notMarkedReason(suspect, all)}`) }
+  const undecided = reliable.find(({ row }) => row.points === null)
+  if (undecided !== undefined) return { ...shared, points: null, result: 'not marked', failed: undecided.row.failed }
   if (worst.points === maxPoints) return { ...shared, points: maxPoints, result: 'same', failed: worst.failed }
   return { ...shared, points: null, result: 'differs', failed: sanitiseLine(`the runs differ: ${worst.failed ?? ''}`) }
 }

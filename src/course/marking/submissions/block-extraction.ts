@@ -116,7 +116,7 @@ function isCommand(text: string): boolean {
 }
 
 /** Whether the block has no commands. Such a block is rejected, or it would trivially pass a check like `expect faults <= 3`. */
-function isEmpty(fence: Fence): boolean {
+export function isEmpty(fence: Fence): boolean {
   const { steps, stray } = readSteps(fence)
   return stray.length === 0 && steps.every(({ source, expected }) => /^\s*(?:#|$)/.test(source) && expected.length === 0)
 }

@@ -24,7 +24,7 @@ export interface ParsedSubmission {
 
 export function parseSubmission(key: AnswerKey, solution: SubmissionFile, request: MarkRequest): ParsedSubmission {
   const work = workFingerprint(key.source.text, solution.student, solution.content)
-  const submission = { solution, taken: null, broken: null, seeds: seedsOf(key, solution, request), work }
+  const submission = { solution, taken: null, broken: null, seeds: seedsOf(key, solution.path, request), work }
   if (!solution.content.ok) return submission
   try {
     return { ...submission, taken: extractBlocks(key, solution.file, solution.content.text) }
@@ -49,10 +49,11 @@ function normaliseSpaces(text: string): string {
   return text.replace(/^>[^"'#\n]*$/gm, (line) => line.trimEnd().replace(/[ \t]+/g, ' '))
 }
 
-function seedsOf(
+/** `path` is that of the submission. */
+export function seedsOf(
   { source }: AnswerKey,
-  { path }: SubmissionFile,
-  { seedFromName, seeds = DEFAULT_SEED_COUNT, ...request }: MarkRequest,
+  path: string,
+  { seedFromName, seeds = DEFAULT_SEED_COUNT, ...request }: Pick<MarkRequest, 'seedFromName' | 'seeds' | 'patience'>,
 ): readonly string[] {
   const [labRun] = source.lab.runs
   if (labRun === undefined) return []

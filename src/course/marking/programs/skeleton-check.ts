@@ -1,0 +1,33 @@
+/** Refuses a programming exercise whose stages cannot tell the starter code from a solution. */
+import { readFileSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { pathKindOf } from '../../../lab/suites/markdown-files.ts'
+import { UsageError } from '../../../lab/usage-error.ts'
+import { RULES, SKELETON } from '../../exercise-lookup.ts'
+import type { MarkRequest } from '../marking-types.ts'
+import type { Exercise } from './exercise-loader.ts'
+import { copySubmission, stagingFolder, writeStageFile } from './stage-file-generator.ts'
+import { limitsFor } from './stage-messages-and-limits.ts'
+import { runStage } from './stage-process.ts'
+
+/** The starter code may pass some stages, as it does in an exercise about finding a bug. */
+export async function refuseSolvedSkeleton(
+  exercise: Exercise,
+  { patience, memoryMb, baseDir = process.cwd() }: MarkRequest,
+  signal: AbortSignal,
+): Promise<void> {
+  const skeleton = join(exercise.folder, SKELETON)
+  if (pathKindOf(skeleton) !== 'file') return
+  const folder = stagingFolder(baseDir, [skeleton, process.pid])
+  try {
+    const copy = copySubmission(folder, exercise, skeleton, readFileSync(skeleton, 'utf8'))
+    for (const [index, { seeds }] of exercise.stages.entries()) {
+      const stageFile = writeStageFile(folder, copy, exercise, index)
+      const { result } = await runStage(stageFile, seeds, limitsFor(seeds, patience, memoryMb), signal)
+      if (result !== 'passed') return
+    }
+  } finally {
+    rmSync(folder, { recursive: true, force: true })
+  }
+  throw new UsageError(`${skeleton} passes every stage, so the exercise cannot mark. Add a rule to ${RULES} that only a solution keeps`)
+}
