@@ -25,6 +25,7 @@ import { NOTHING_BROKEN, resolvedFaultText, resolvedParts } from './commands/fau
 import { EndlessWaitGuard } from './commands/stopped-time/endless-wait-guard.ts'
 import { clientOfCommand } from './commands/transactions/open-transactions.ts'
 import { ExerciseTally } from './exercised/exercise-tally.ts'
+import { testAssumedClaims } from './exercised/unconfirmed-health.ts'
 import { AlwaysMonitor, type AlwaysResult } from './expect/always-monitor.ts'
 import { runCheck } from './expect/checks/check-runner.ts'
 import { withFinalDrain } from './expect/checks/final-drain.ts'
@@ -102,8 +103,8 @@ export class Lab implements LabPort {
   /** During a challenge, answers each line of `do` in the lab's place. */
   referee: ((line: string) => Promise<Answer>) | null = null
 
-  /** Called before a `reset` replaces the cluster. The session no longer follows that cluster, and the `always` rules are paused. */
-  beforeReset: ((scope: CommandScope) => Promise<void>) | null = null
+  /** Called with the line of a `reset`, before the cluster is replaced. If it rejects, the cluster stays. */
+  beforeReset: ((line: number | undefined) => Promise<void>) | null = null
 
   /** Limits help and completion. A host that refuses some commands, as the page does, sets it. */
   offers: Offers = offersAll
@@ -218,6 +219,8 @@ export class Lab implements LabPort {
     if (command.name === 'nothing') return { status: 'ok', ms: 0 }
     if (this.#closing !== null) return { ...refused('the lab is closed'), ms: 0 }
     const { run } = this
+    if (this.session.isTest && author === 'person' && hasEffect(command, 'repair', 'setting', 'membership'))
+      await testAssumedClaims(this.#scope(this.#stopping.signal, 'lab'), { restartsNodes: command.name === 'recover' })
     const line = {
       text: command.text,
       speed: run.clock.speed,
@@ -417,6 +420,7 @@ export class Lab implements LabPort {
     this.#refuseClosed()
     if (names === 'forgotten') this.always.disarm()
     await this.#run.endSlowMotion()
+    await this.beforeReset?.(line)
     await this.always.acrossReset(async () => {
       this.#unsubscribe()
       this.#subscribedRun = null
@@ -426,7 +430,6 @@ export class Lab implements LabPort {
         const { folder } = this
         this.session.stopRepeating()
         const record = await this.#sessionRecord(this.always.brokenIn(this.#run))
-        await this.beforeReset?.({ ...this.#scope(this.#stopping.signal, 'lab'), line })
         await endSession(this.#run, record)
         const next = await this.#openNext(options)
         this.#earlierLagMs = this.lagMs

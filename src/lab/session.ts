@@ -1,4 +1,5 @@
 /** The state of a user's or lab file's session: variables, marks, pending commands and the transcript. It outlives a `reset`. */
+import type { Assumption } from '../cluster/health/limit-evidence.ts'
 import type { EventColumns } from '../history/event-columns.ts'
 import { DEFAULT_LEADER_LABELS } from '../protocol/leader-labels.ts'
 import type { EndpointId } from '../protocol/machine.ts'
@@ -38,6 +39,17 @@ export interface PendingCommand {
   readonly work: Promise<unknown>
 }
 
+export interface LateFailure {
+  /** The command that made the claim. */
+  readonly text: string
+  readonly line: number | undefined
+  readonly why: string
+}
+
+export interface AssumedClaim extends Pick<LateFailure, 'text' | 'line'> {
+  readonly assumption: Assumption
+}
+
 interface EndingRun {
   readonly history: { events(): EventColumns }
   readonly faultWatch: { finish(): Promise<readonly LabWarning[]> }
@@ -62,10 +74,18 @@ export class Session {
   readonly warnings: LabWarning[] = []
   readonly notes: LabNote[] = []
   addedWaits = new AddedWaits()
-  /** The rules that broke on the current cluster, each with its reason. */
-  readonly brokenRules = new Map<string, string>()
-  /** Whether an `expect not` of a check has held on the current cluster. */
-  expectsViolation = false
+  /** The checks that the lab has said are violated on the current cluster, with `expect not` or with an expected answer. */
+  readonly statedViolations = new Set<string>()
+  /** When a claim or an expected answer was last judged on the current cluster. */
+  lastJudgedNs: number | null = null
+  /** Whether a claim or an expected answer was judged on any cluster. */
+  hasJudged = false
+  /** The claims on health that rest on the lab's prediction, by their text and line. */
+  readonly assumedClaims = new Map<string, AssumedClaim>()
+  /** The claims that were found false when no command was waiting for them. The list outlives a `reset`. */
+  readonly lateFailures: LateFailure[] = []
+  /** Set if the session is a test. The lab then waits and sends requests for missing evidence, which would surprise a person. */
+  isTest = false
   /** Set while a student plays the lab as a lesson. */
   isPlayed = false
   /** Set while the `check` block of an exercise or challenge runs. */
@@ -128,7 +148,21 @@ export class Session {
   /** Warns about background work that has not succeeded, unused names and faults without effect. Call it when the cluster's history ends. */
   async warnOfUntested({ history, faultWatch }: EndingRun): Promise<void> {
     for (const warning of [...this.background.takeWarnings(), ...this.unusedNames.takeWarnings(history.events())]) this.warn(warning)
+    for (const claim of this.assumedClaims.values()) if (!claim.assumption.isConfirmed) this.warn(unconfirmedWarning(claim))
+    this.assumedClaims.clear()
     for (const warning of await faultWatch.finish()) this.warn(warning)
+  }
+
+  /** Records that a claim or an expected answer has held. */
+  noteJudged(atNs: number): void {
+    this.lastJudgedNs = atNs
+    this.hasJudged = true
+  }
+
+  /** Records a failure, unless the same command has had one. */
+  failLate(failure: LateFailure): void {
+    const isKnown = this.lateFailures.some(({ text, line }) => text === failure.text && line === failure.line)
+    if (!isKnown) this.lateFailures.push(failure)
   }
 
   /** Returns a function that takes the use back, for a command that is then refused. */
@@ -147,12 +181,14 @@ export class Session {
     this.mark = { ns, messages, elections: this.elections, faults: this.faults, used: this.mark.used }
   }
 
-  /** Counts faults and elections, remembers broken rules, and warns of an unmeasured wait. `elected` is the event type with which the mode's nodes announce leadership. */
+  /** Counts faults and elections, and notes an unmeasured wait. `elected` is the event type with which the mode's nodes announce leadership. */
   onEvent(event: LabEvent, elected = DEFAULT_LEADER_LABELS.event): void {
     if (event.type === 'fault') this.faults += 1
-    if (event.type === 'broken') this.brokenRules.set(String(event.rule), String(event.why))
     if (event.code === 'slow-handler' && event.isWaitKnown === false)
-      this.warn({ code: 'unmeasured-wait', message: `${event.text}. This system does not tell how much of it was a wait for a processor` })
+      this.notes.push({
+        code: 'unmeasured-wait',
+        message: `${event.text}. This system does not tell how much of it was a wait for a processor`,
+      })
     if (event.type !== 'node' || typeOfNodeEvent(event) !== elected) return
     this.elections += 1
     this.lastElectionNs = event.time
@@ -197,8 +233,8 @@ export class Session {
     for (const [name, value] of this.measured) this.variables.set(name, value)
     this.transcript = []
     this.commitTimestamps.clear()
-    this.brokenRules.clear()
-    this.expectsViolation = false
+    this.statedViolations.clear()
+    this.lastJudgedNs = null
     this.blockNs = 0
     this.markNs = 0
     this.lastElectionNs = Number.NEGATIVE_INFINITY
@@ -214,11 +250,20 @@ export class Session {
     this.#blockMarks.length = 0
     this.warnings.length = 0
     this.notes.length = 0
+    this.lateFailures.length = 0
+    this.hasJudged = false
     this.addedWaits = new AddedWaits()
     this.elections = 0
     this.faults = 0
     this.mark = { ns: 0, messages: 0, elections: 0, faults: 0, used: new Set() }
   }
+}
+
+function unconfirmedWarning({ text, line, assumption }: AssumedClaim): LabWarning {
+  const message =
+    `"${text}" holds only by the lab's prediction (${assumption.why}), and no operation has confirmed it. ` +
+    'Add a write that fails under this fault, without via=, options or a timeout under 1s'
+  return { code: 'stale-evidence', message, ...(line !== undefined && { line }) }
 }
 
 export function typeOfNodeEvent({ event }: LabEvent): string | null {

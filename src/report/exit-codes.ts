@@ -31,7 +31,7 @@ export function hasStrictWarning({ warnings = [], strict }: Pick<SuiteResult, 'w
   return strict === true && warnings.length > 0
 }
 
-/** A strict warning takes away only a pass. Every other outcome says more: a lab that reaches its time limit also leaves faults unstruck. */
+/** This is the only effect of strictness. A warning takes away only a pass. Every other outcome says more: a lab that reaches its time limit also leaves faults unstruck. */
 function withoutPass(code: number): number {
   return code === exit.passed ? exit.unknown : code
 }

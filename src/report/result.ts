@@ -332,8 +332,10 @@ export interface SuiteResult {
   /** Datagrams that the host's kernel dropped. Those addressed to paused nodes are not counted, because such losses are expected. */
   readonly hostLoss: readonly HostLoss[]
   readonly cut: EarlyEnd
-  /** Why the lab did not run in this mode: a server's program is not installed. Absent if it ran. */
+  /** Why the lab did not run in this mode, which cannot be simulated. Absent if it ran. */
   readonly skipped?: string
+  /** Set if the lab could not start, because a server's program is not installed. */
+  readonly lacksProgram?: true
   readonly reproduce: string
   readonly simulated?: Simulation
   /** Set if the lab ran on real processes, but could run on a simulated computer. */
@@ -356,7 +358,7 @@ export interface RunResult {
   readonly suites: readonly SuiteResult[]
   /** The warnings that belong to no lab, such as an unknown tag. Absent if there are none. */
   readonly warnings?: readonly LabWarning[]
-  /** Set by `run --strict`. */
+  /** Set if a warning of the run leaves it without a verdict. */
   readonly strict?: true
   /** An error message for each output file that could not be written; absent if all were. The verdicts remain valid. */
   readonly unwritten?: readonly string[]

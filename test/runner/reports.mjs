@@ -72,14 +72,14 @@ export function reasonsOf({ cases, checks, incidents, warnings = [], cut }) {
 export function readLabs({ suites }, isSimulated) {
   const result = emptyResult()
   for (const suite of suites) {
-    const { file, mode, status, skipped, cases, seed, reproduce, ms } = suite
+    const { file, mode, status, skipped, lacksProgram, cases, seed, reproduce, ms } = suite
     const name = `${file} [${mode}]`
-    if (status === 'skipped') {
+    if (status === 'skipped' || lacksProgram) {
       const program = programOfMode(mode)
       // The simulated computer runs no real programs. Their labs run in the part `labs`.
       if (isSimulated && (program !== undefined || mode === 'maelstrom')) continue
       if (program === undefined || isRequired(program))
-        result.failures.push({ name, cause: `it must run here, but was skipped: ${skipped}` })
+        result.failures.push({ name, cause: `it must run here, but did not: ${skipped ?? cases[0].why}` })
       else result.missing.push(program)
       continue
     }

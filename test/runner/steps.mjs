@@ -30,8 +30,9 @@ export async function step(name, [program, ...args], { read, env, again = THIS_C
   rmSync(report, { force: true })
   const { passed, failures, stalled, missing } = result
   if (exitCode === 0 && !read) passed.push(name)
-  // `splitbrain run` exits with 4 if a lab has no verdict.
-  const isExplained = exitCode === 0 || failures.length > 0 || (exitCode === 4 && stalled.length > 0)
+  // `splitbrain run` exits with 3 if a lab lacks its program, and with 4 if one has no verdict.
+  const isExplained =
+    exitCode === 0 || failures.length > 0 || (exitCode === 3 && missing.length > 0) || (exitCode === 4 && stalled.length > 0)
   if (!isExplained) failures.push({ name: `exit code ${exitCode}`, cause: all || shortMessage, again })
   if ([passed, failures, stalled, missing].flat().length === 0) failures.push({ name: 'no test ran', cause: all, again })
   for (const failure of failures) failure.again ??= again
@@ -53,14 +54,13 @@ export async function vitest(name, paths, env = {}) {
   await step(name, ['vitest', 'run', ...paths, ...flags, '--outputFile'], { read, env, isDeep, showsProgress: true })
 }
 
-/** The command may skip any lab, because `readLabs` decides which skips are failures. */
+/** `readLabs` decides which labs may lack their program. */
 export async function labs(name, paths, flags = []) {
   if (paths.length === 0) return
   const isSimulated = flags.includes('--simulated')
-  await step(name, [process.execPath, 'bin/splitbrain.js', 'run', ...paths, ...flags, '--strict', '--jobs', '2', '--json'], {
+  await step(name, [process.execPath, 'bin/splitbrain.js', 'run', ...paths, ...flags, '--jobs', '2', '--json'], {
     read: (report) => readLabs(report, isSimulated),
-    env: { SPLITBRAIN_REQUIRE_SERVERS: '0' },
-    again: `npm start -- run ${[...paths, ...flags].join(' ')} --strict`,
+    again: `npm start -- run ${[...paths, ...flags].join(' ')}`,
     isDeep: !isSimulated,
     // All labs on real processes take too long to run in silence.
     showsProgress: paths.includes('labs') && !isSimulated,

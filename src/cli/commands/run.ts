@@ -243,16 +243,11 @@ function settingsIn(values: Readonly<Record<string, string | readonly string[] |
 }
 
 async function listOnly(context: CliContext, request: RunLabsRequest, humanOutput: TextOutput, names: boolean): Promise<number> {
-  let hasWarning = false
-  const note = (text: string): void => {
-    hasWarning = true
-    request.note?.(text)
-  }
-  const all = await context.modules.listLabs({ ...request, note, isListing: names })
+  const all = await context.modules.listLabs({ ...request, isListing: names })
   const labs = ciSliceOf(all, request.shard)
   if (all.length === 0) throw new UsageError(noLabsMessage(request))
   printLines(humanOutput, names ? formatLabList(labs) : [`${plural(labs.length, 'lab')} parsed, no errors`])
-  return hasWarning && request.strict === true ? exit.unknown : exit.passed
+  return exit.passed
 }
 
 /** Returns the error message for paths and tags that select no lab, so that an empty run does not look like a pass. */

@@ -46,7 +46,7 @@ function send(message: RunMessage): void {
 function withinScope(runLabs: CliModules['runLabs'], { scope, failures }: RunRequest): CliModules['runLabs'] {
   return async (request, report, signal) => {
     const { loadTests } = await import('../../lab/suites/test-loader.ts')
-    const tests = dependenciesOf(await loadTests({ ...request, warn: () => {} }))
+    const tests = dependenciesOf(await loadTests(request))
     for (const path of tests.flatMap(({ inputs }) => inputs)) noteInputFile(path)
     // What `--shard` and `--bin` mean depends on the whole selection, and `--app` is refused unless some lab can use it.
     const mayLoseApp = (request.appSettings ?? []).length > 0 && !tests.every(({ runsApp }) => runsApp)

@@ -14,6 +14,8 @@ export interface Assumption extends ObservedHealth {
   toNs: number | null
   /** Whether an operation or the probe has shown this state later, under the same limit. */
   isConfirmed: boolean
+  /** Whether the limit predicts that writes fail. The other limits only restate a fault, such as a cut link of a client. */
+  readonly isPrediction: boolean
 }
 
 const MAX_ASSUMPTIONS = 1_000
@@ -52,7 +54,8 @@ export class LimitEvidence {
       latest.isConfirmed ||= !isWorse(latest.state, probed)
     }
     if (assumed === null) return health
-    const assumption: Assumption = { ...assumed, fromNs: nowNs, toNs: null, isConfirmed: false }
+    const isPrediction = limit?.unconfirmedWhy !== undefined
+    const assumption: Assumption = { ...assumed, fromNs: nowNs, toNs: null, isConfirmed: false, isPrediction }
     for (const list of [this.#assumptions, this.#unconfirmed]) if (list.push(assumption) > MAX_ASSUMPTIONS) list.shift()
     return health
   }

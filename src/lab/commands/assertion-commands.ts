@@ -1,15 +1,15 @@
 /** Executes `let`, `expect`, `always`, `mark` and `set`. */
 
 import { waitUntilReady } from '../cluster-readiness.ts'
-import { assertsFailedOperations } from '../exercised/asserted-failure.ts'
-import { warnIfMiscounted } from '../exercised/counter-warnings.ts'
+import { noteExpectedFailures } from '../exercised/asserted-failure.ts'
+import { warnIfNothingCounted } from '../exercised/counter-warnings.ts'
 import { warnIfCountedEarlier, warnIfNoOperation } from '../exercised/stale-evidence.ts'
 import { warnIfOnlyPredicted } from '../exercised/unconfirmed-health.ts'
 import type { AlwaysMonitor } from '../expect/always-monitor.ts'
-import { executeExpect } from '../expect/claim-wait.ts'
 import { createFactReader } from '../expect/fact-reader.ts'
 import { holdsIn } from '../expect/health-expectation.ts'
 import { omissionToStore } from '../expect/omission.ts'
+import { expectOfEndedRequests } from '../expect/open-requests.ts'
 import type { AssertionCommand, Expectation, SettingChange } from '../language/command-ast.ts'
 import { type CommandScope, resolveNodes } from './command-context.ts'
 import { type CommandOutcome, ok, Refusal } from './command-outcome.ts'
@@ -46,15 +46,19 @@ async function expectAndWarn(scope: CommandScope, expectation: Expectation): Pro
   const isFirst = session.isIdleSinceMark && !isWatched
   const startNs = run.clock.nowNs()
   const followsLastChange = session.mark.ns - (run.changes.last?.atNs ?? 0) < WAITED_NS
-  const outcome = await executeExpect(scope, expectation)
+  const outcome = await expectOfEndedRequests(scope, expectation)
   if (isWatched || run.clock.nowNs() - startNs >= WAITED_NS) session.isIdleSinceMark = false
   if (outcome.status !== 'ok') return outcome
   const { not, claim } = expectation
-  if (not && claim.kind === 'statement' && ['verdict', 'live'].includes(claim.statement.kind)) session.expectsViolation = true
-  if (assertsFailedOperations(session, expectation)) session.background.expectFailedOperations()
+  const statement = claim.kind === 'statement' ? claim.statement : null
+  if (not && statement?.kind === 'verdict') session.statedViolations.add(statement.checker)
+  // A check is as recent as its own evidence.
+  if (statement?.kind === 'verdict' && !not) session.hasJudged = true
+  else session.noteJudged(run.clock.nowNs())
+  noteExpectedFailures(scope, expectation)
   // After `kill` and `mark`, the wait for the effect is what the counter has seen.
   const sawEffect = outcome.facts?.waitedFor !== undefined && followsLastChange
-  warnIfMiscounted(scope, expectation, isFirst && !sawEffect)
+  warnIfNothingCounted(scope, expectation, isFirst && !sawEffect)
   warnIfNoOperation(scope, expectation)
   warnIfCountedEarlier(scope, expectation)
   if (holdsIn(expectation, 'degraded') && holdsIn(expectation, 'unhealthy')) scope.run.faultWatch.onFailureClaimed()

@@ -19,7 +19,7 @@ import { isObject } from '../../util/schema.ts'
 import { type TextTableRow, tableLines } from '../../util/text-table.ts'
 import { wrapLine } from '../../util/text-width.ts'
 import { shortfallSince } from '../exercised/load-shortfall.ts'
-import { warnIfChecksStale } from '../exercised/stale-evidence.ts'
+import { warnIfVerdictStale } from '../exercised/stale-evidence.ts'
 import { checkActionRecovery } from '../expect/checks/action-recovery.ts'
 import { checksInUse } from '../expect/checks/check-runner.ts'
 import { runChecks } from '../expect/checks/check-sequence.ts'
@@ -237,10 +237,7 @@ async function check(scope: CommandScope, name: string | null): Promise<CommandO
   const names = name === null ? await checksOfPlainCheck(run) : [name]
   if (names.length === 0) throw new Refusal(`${run.mode.name} mode has no checks`)
   const verdicts = name === ACTIONS_RECOVER ? [{ name, verdict: await checkActionRecovery(scope) }] : await runChecks(run, names)
-  warnIfChecksStale(
-    scope,
-    verdicts.map(({ name: each, verdict }) => ({ name: each, ...verdict })),
-  )
+  for (const { name: each, verdict } of verdicts) warnIfVerdictStale(scope, each, verdict)
   // List violations first, so that the output begins with them.
   const worstFirst = (['invalid', 'unknown', 'valid'] as const).flatMap((word) =>
     verdicts.filter(({ verdict }) => verdict.verdict === word),

@@ -7,7 +7,7 @@ import type { BackgroundTask } from '../exercised/background-work.ts'
 import { formatAnswer } from '../language/answers/answer-format.ts'
 import type { ParsedCommand, TimeCommand } from '../language/command-ast.ts'
 import { answerFormatOf, isClientCommand } from '../language/command-classification.ts'
-import { hasEffect } from '../language/command-effect.ts'
+import { givesVerdict, hasEffect } from '../language/command-effect.ts'
 import { builtInName } from '../language/commands/command-table.ts'
 import type { Repetition } from '../run/clients/request-log.ts'
 import type { Run } from '../run/run.ts'
@@ -42,16 +42,17 @@ export async function executeTime(
       await run.clock.delay(Math.max(0, -lateMs), linkedSignal.signal)
       unschedule()
       linkedSignal.release()
+      progress.closed()
       if (linkedSignal.signal.aborted) return neverStarted(command.command)
       // From here on, the caller gets the command's answer.
       progress.attempted()
       return runInner(command.command, signal)
     }
     case 'after':
-      void after(scope, command, tracked(scope, command, runInner))
+      void track(scope, command, runInner, (runner) => after(scope, command, runner))
       return ok(`in ${command.ms / 1000} s: ${command.command.text}`)
     case 'every':
-      void repeat(scope, command, tracked(scope, command, runInner))
+      void track(scope, command, runInner, (runner) => repeat(scope, command, runner))
       return ok(`every ${command.ms / 1000} s: ${command.command.text}; undo: every stop`)
     case 'speed':
       return executeSpeed(run, command.speed)
@@ -85,32 +86,38 @@ function neverStarted(command: ParsedCommand): CommandOutcome {
 }
 
 function kindOf(command: ParsedCommand): BackgroundTask['kind'] {
-  return makesFaults(command) || command.name === 'restart' ? 'fault' : isClientCommand(command) ? 'operation' : 'command'
+  if (makesFaults(command) || command.name === 'restart') return 'fault'
+  if (hasEffect(command, 'repair', 'reset')) return 'repair'
+  return isClientCommand(command) ? 'operation' : 'command'
 }
 
-/** Registers a scheduled command as background work, and returns a runner that reports each attempt to it. */
-function tracked(
+/** Registers a scheduled command as background work. `schedule` gets a runner that reports each attempt. */
+async function track(
   { run, session, line }: CommandScope,
   scheduling: AfterCommand | EveryCommand,
   runInner: NestedCommandRunner,
-): NestedCommandRunner {
+  schedule: (runner: NestedCommandRunner) => Promise<void>,
+): Promise<void> {
   const { text, command } = scheduling
   const isRepeated = scheduling.name === 'every'
   const times = isRepeated ? scheduling.times : null
   const kind = kindOf(command)
   const progress = session.background.begin({ kind, text, line, isRepeated, ...(kind === 'fault' && times !== null && { times }) })
-  return async (inner, signal) => {
+  await schedule(async (inner, signal) => {
     progress.attempted()
     const fromNs = run.clock.nowNs()
     try {
       const outcome = await runInner(inner, signal)
+      const hasFailedClaim = givesVerdict(inner) && outcome.status === 'fail' && !signal.aborted
+      if (hasFailedClaim) session.failLate({ text, line, why: outcome.text ?? outcome.status })
       progress.ended(outcome, signal.aborted ? undefined : { fromNs, toNs: run.clock.nowNs() })
       return outcome
     } catch (error) {
       progress.ended(fail('error', messageOf(error)))
       throw error
     }
-  }
+  })
+  progress.closed()
 }
 
 /**

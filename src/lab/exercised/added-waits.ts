@@ -37,6 +37,6 @@ export class AddedWaits {
     const undelayedNs = sentNs - delay.ns + (sentNs < delay.endNs ? timeoutNs : 0)
     if (undelayedNs > delay.endNs) return null
     const cause = `an earlier "expect" waited ${(delay.ns / 1e9).toFixed(1)}s for the effect of a change`
-    return { code: 'delayed-request', message: `"${text}" ended after "${delay.text}" only because ${cause}. Give that claim "for"` }
+    return { code: 'fault-never-struck', message: `"${text}" ended after "${delay.text}" only because ${cause}. Give that claim "for"` }
   }
 }

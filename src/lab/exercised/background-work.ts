@@ -8,8 +8,8 @@ import type { CommandOutcome } from '../commands/command-outcome.ts'
 const FAILING_NS = 2e9
 
 export interface BackgroundTask {
-  /** `operation` is a client's operation, and `command` any other scheduled command. */
-  readonly kind: 'fault' | 'chaos' | 'load' | 'operation' | 'command'
+  /** `operation` is a client's operation, `repair` also a `reset`, and `command` any other scheduled command. */
+  readonly kind: 'fault' | 'chaos' | 'load' | 'operation' | 'repair' | 'command'
   /** The whole command, such as `after 3s kill leader`. */
   readonly text: string
   readonly line: number | undefined
@@ -24,11 +24,14 @@ export interface TaskProgress {
   attempted(): void
   /** `span` is the time of an attempt that ended by itself, and not because its command was stopped. */
   ended(outcome: CommandOutcome, span?: Span): void
+  /** Nothing more will be reported: the task has ended or was cancelled, or its command gives its answer to a caller. */
+  closed(): void
 }
 
 interface TaskState extends BackgroundTask {
   latest: CommandOutcome | 'waiting' | 'running'
   attempts: number
+  isClosed: boolean
   hasSucceeded: boolean
   /** The attempts since the last one that a working system answered, and the outcome of the latest. */
   failing: (Span & { readonly outcome: CommandOutcome }) | null
@@ -45,13 +48,31 @@ export class BackgroundWork {
     return [...this.#tasks].some(({ kind, isRepeated, latest }) => kind === 'operation' && (isRepeated === true || latest === 'waiting'))
   }
 
+  /** Whether a scheduled request or other command has yet to give its first answer. A fault or repair is not waited for. */
+  awaitsFirstAnswer({ ofRepeatedOnly }: { readonly ofRepeatedOnly: boolean }): boolean {
+    return [...this.#tasks]
+      .filter(({ kind, isClosed }) => !isClosed && (kind === 'operation' || kind === 'command'))
+      .some(({ latest, isRepeated }) => typeof latest === 'string' && (isRepeated === true || !ofRepeatedOnly))
+  }
+
   begin(task: BackgroundTask): TaskProgress {
-    const state: TaskState = { ...task, latest: 'waiting', attempts: 0, hasSucceeded: false, failing: null, isFailureExpected: false }
+    const state: TaskState = {
+      ...task,
+      latest: 'waiting',
+      attempts: 0,
+      isClosed: false,
+      hasSucceeded: false,
+      failing: null,
+      isFailureExpected: false,
+    }
     this.#tasks.add(state)
     return {
       attempted() {
         state.attempts += 1
         if (state.latest === 'waiting') state.latest = 'running'
+      },
+      closed() {
+        state.isClosed = true
       },
       ended: (outcome, span) => {
         if (task.times !== undefined) {
@@ -68,11 +89,15 @@ export class BackgroundWork {
     }
   }
 
-  /** Records that the lab has asserted that operations fail. That covers the newest load, and all scheduled operations so far. */
+  /** Records that the lab has said that its scheduled operations so far may fail. */
   expectFailedOperations(): void {
-    const tasks = [...this.#tasks]
-    const load = tasks.findLast(({ kind }) => kind === 'load')
-    for (const task of tasks) if (task === load || task.kind === 'operation') task.isFailureExpected = true
+    for (const task of this.#tasks) if (task.kind === 'operation') task.isFailureExpected = true
+  }
+
+  /** Records that the lab has said that the requests of its newest load fail. */
+  expectFailedLoad(): void {
+    const load = [...this.#tasks].findLast(({ kind }) => kind === 'load')
+    if (load !== undefined) load.isFailureExpected = true
   }
 
   clear(): void {
@@ -113,10 +138,12 @@ function warningOf({ kind, text, latest, isFailureExpected, times, attempts }: T
       : null
   if (latest === 'waiting') {
     if (kind === 'chaos') return { code: 'fault-never-struck', message: `"${text}" injected no fault. Let it run longer, with "wait"` }
+    // The lab's end undoes every fault, as the repair would have done.
+    if (kind === 'repair') return null
     const advice = 'Add a "wait" after it, in the same block'
     return kind === 'fault'
       ? { code: 'fault-never-struck', message: `"${text}" ended before its fault struck. ${advice}` }
-      : { code: 'scheduled-command-never-ran', message: `"${text}" ended before its command ran. ${advice}` }
+      : { code: 'scheduled-command-failed', message: `"${text}" was stopped before its command ran. ${advice}` }
   }
   const isFailedOperation = kind === 'operation' && latest.status !== 'refused'
   if (isFailedOperation && isFailureExpected) return null

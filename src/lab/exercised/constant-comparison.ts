@@ -5,7 +5,7 @@ import type { EndpointId } from '../../protocol/machine.ts'
 import type { Mode, SubjectSpec } from '../../protocol/mode.ts'
 import { normalizeDecimal } from '../../util/decimal.ts'
 import { findSubject } from '../commands/subject-reader.ts'
-import type { Claim, Fact } from '../language/command-ast.ts'
+import type { Claim, Expectation, Fact } from '../language/command-ast.ts'
 import { joinWithOr } from '../language/setting-parser.ts'
 import { nearestWord } from '../language/spelling-suggestions.ts'
 import { compareValues } from '../language/value-comparison.ts'
@@ -37,6 +37,17 @@ const LARGEST = Number.MAX_SAFE_INTEGER
 const NON_NEGATIVE = { kind: 'number', min: 0, max: LARGEST } as const
 /** A mode that does not list its roles probably has some of those of the core modes. */
 const USUAL_ROLES = [...modes.values()].flatMap(({ subjects }) => subjects.find(({ name }) => name === 'role')?.values ?? [])
+
+/** Returns why a claim cannot fail, if its text alone shows that. The roles of a protocol are known only once it runs. */
+export function whyConstantAsWritten({ claim, not }: Expectation, mode: Mode, variables: readonly string[]): string | null {
+  if (claim.kind !== 'comparison' || claim.operand.kind === 'variable' || claim.operand.kind === 'ribbon') return null
+  const wanted = claim.operand.kind === 'text' ? claim.operand.text : null
+  const context = { mode, not, variables, wanted, observed: [] }
+  const domain = domainOf(claim.fact, context)
+  // Without `not`, a word in an order such as `<` makes the claim fail.
+  const cannotHold = claim.op !== '=' && claim.op !== '!=' && !isNumber(wanted) && !not
+  return cannotHold || (domain.kind === 'words' && domain.isOpen) ? null : whyConstant(claim, context)
+}
 
 /** Returns why a comparison that holds could not have failed, or null if it could. */
 export function whyConstant(comparison: Comparison, context: ComparisonContext): string | null {

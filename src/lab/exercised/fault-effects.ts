@@ -15,8 +15,7 @@ export const CLOCK_ADVICE = 'changed no clock, or ended at once. While it lasts,
 type RuleOfLink = readonly [from: string, to: string, rule: FaultRule]
 
 /** `alone` is a plan with only this fault. The effect's first use must follow the fault's arrival at the relay. */
-export function networkEffect({ network, plan, history, load, clock }: Run, alone: NetworkPlan): FaultEffect {
-  const sinceNs = clock.nowNs()
+export function networkEffect({ network, plan, history, load }: Run, alone: NetworkPlan): FaultEffect {
   let baseline: TouchCounts | null = null
   const rulesOfFault = (): readonly RuleOfLink[] => {
     const endpoints = [...new Set([...alone.endpoints, ...plan.endpoints])]
@@ -40,10 +39,10 @@ export function networkEffect({ network, plan, history, load, clock }: Run, alon
       if (touching.some(([, , rule]) => rule === 'reset')) return true
       if (!hadTime) return false
       if (touching.length > 0) return true
-      // A client avoids the nodes from which it is cut off, so the relay never sees the requests that the cut diverts.
+      // A client avoids the nodes from which it is cut off, so the relay never sees the requests that the cut diverts. An idle client
+      // may hold a lock or a session, which the cut keeps it from renewing.
       const cutOff = new Set(rules.flatMap(([from, to, rule]) => (rule === 'cut' ? [from, to] : [])))
-      const hasSent = (client: string): boolean =>
-        (load.running && !isUserClient(client)) || hasInvocation(history.events(), sinceNs, client)
+      const hasSent = (client: string): boolean => (load.running && !isUserClient(client)) || hasInvocation(history.events(), 0, client)
       return plan.clients.some((client) => cutOff.has(client) && hasSent(client))
     },
   }

@@ -1,10 +1,11 @@
 /** Warns about a pass that says nothing about the last change, because all its evidence is older. */
 
+import { availableChecker } from '../../checkers/availability.ts'
 import type { Verdict } from '../../checkers/checker.ts'
 import { coverageOf } from '../../checkers/evidence.ts'
 import { INVARIANTS_CHECK } from '../../protocol/mode-checks.ts'
-import type { LabWarning } from '../../report/warning.ts'
 import type { CommandScope } from '../commands/command-context.ts'
+import type { TimedVerdict } from '../expect/checks/unchecked-operations.ts'
 import { counterClaimOf, countSince, holdsForCount, OPERATION_COUNTERS, SUCCESS_COUNTERS } from '../expect/counter-claims.ts'
 import { countOperations, observedOperations } from '../expect/history-queries.ts'
 import { latencyMs, waitsSince } from '../expect/latency-statistics.ts'
@@ -13,27 +14,29 @@ import type { Change } from '../run/change-log.ts'
 
 type Scope = Pick<CommandScope, 'session' | 'line'>
 
-function warn({ session, line }: Scope, code: LabWarning['code'], message: string): void {
-  session.warn({ code, message, ...(line !== undefined && { line }) })
+export function warnOfStaleEvidence({ session, line }: Scope, message: string): void {
+  session.warn({ code: 'stale-evidence', message, ...(line !== undefined && { line }) })
 }
 
-export function warnOfStaleEvidence(scope: Scope, message: string): void {
-  warn(scope, 'stale-evidence', message)
-}
-
+/** `available` and `invariants` are claims about the faults. The other checks speak of the history so far, which `warnIfFaultUnjudged` weighs. */
 export function warnIfVerdictStale(scope: Scope, name: string, { verdict, notJudged }: Verdict): void {
-  if (verdict !== 'valid' || notJudged === undefined) return
+  if (verdict !== 'valid' || notJudged === undefined || ![INVARIANTS_CHECK, availableChecker.name].includes(name)) return
   const advice =
     name === INVARIANTS_CHECK ? 'Type "recover" before the check' : 'Add an operation after that command; "mark" does not limit a check'
-  // Scripts know this warning about `available` by the code that it has always had.
-  warn(scope, name === 'available' ? 'constant-comparison' : 'stale-evidence', `${name} is valid, but ${notJudged}. ${advice}`)
+  warnOfStaleEvidence(scope, `${name} is valid, but ${notJudged}. ${advice}`)
 }
 
-/** A lab may use its locks before its faults, and its keys after them. So one check of the history that covers the last fault is enough. */
-export function warnIfChecksStale(scope: Scope, checks: readonly (Verdict & { readonly name: string })[]): void {
-  const ofHistory = checks.filter(({ operations }) => operations > 0)
-  const isCovered = ofHistory.some(({ notJudged }) => notJudged === undefined)
-  for (const check of checks) if (!isCovered || !ofHistory.includes(check)) warnIfVerdictStale(scope, check.name, check)
+/**
+ * Call at the end of a cluster. Warns if its history was checked, but nothing was judged after the last fault. A lab may use its locks before
+ * its faults and its keys after them, so one claim, expected answer or check is enough.
+ */
+export function warnIfFaultUnjudged({ run, session }: Pick<CommandScope, 'run' | 'session'>): void {
+  const change = run.changes.lastDisturbance
+  if (change === null || (session.lastJudgedNs ?? -1) >= change.atNs) return
+  const ofHistory = [...run.checked].filter(([, { verdict }]) => verdict.operations > 0)
+  const isCurrent = ({ verdict, atNs }: TimedVerdict): boolean => verdict.notJudged === undefined && atNs >= change.atNs
+  if (ofHistory.length === 0 || ofHistory.some(([, checked]) => isCurrent(checked))) return
+  warnOfStaleEvidence({ session }, `nothing was judged after "${change.text}". Add an operation or a claim after that command`)
 }
 
 export function warnOfScheduledChange(scope: Scope, { text }: Expectation, scheduled: Change): void {
@@ -52,7 +55,7 @@ export function warnIfNoOperation(scope: CommandScope, expectation: Expectation)
   if (coverageOf(evidence, change) === 'current') return
   const advice = 'Add one, and put "mark" after that command'
   const message = `"${expectation.text}" says nothing about "${change.text}", because no operation has run since then. ${advice}`
-  warn(scope, 'constant-comparison', message)
+  warnOfStaleEvidence(scope, message)
 }
 
 /** Call after a claim has passed. Examines counters and latencies, which include what happened before the last fault. */

@@ -1,13 +1,19 @@
-/** Warns about a claim on health that has held only by what the lab derives from the faults, and by nothing that the cluster did. */
+/** Follows the claims on health that have held only by what the lab derives from the faults, and tests them with a write. */
 
 import type { Assumption } from '../../cluster/health/limit-evidence.ts'
 import { FLICKER_NS } from '../../events/health-intervals.ts'
+import { finalReadClients } from '../../history/final-read-clients.ts'
+import { isOwnOperation } from '../../protocol/mode-commands.ts'
+import { DEFAULT_OPERATION_TIMEOUT_MS } from '../../protocol/time.ts'
 import { abortableDelay, type CommandScope, noteAddedWait } from '../commands/command-context.ts'
 import { holdsIn } from '../expect/health-expectation.ts'
 import type { Expectation } from '../language/command-ast.ts'
 import { mayAddWait } from '../run/lab-timers.ts'
 
 const POLL_MS = 20
+const [LAB_CLIENT = ''] = finalReadClients
+/** The write is not in the history, so it needs a key that no client uses. */
+const WRITE_PROBE_KEY = 'splitbrain-health'
 
 /** Call after the expectation has passed. Waits while the probe may still confirm it, since the next command may end the fault. */
 export async function warnIfOnlyPredicted(scope: CommandScope, expectation: Expectation): Promise<void> {
@@ -25,7 +31,7 @@ function warnIfUnprobed({ run: { mode, health }, session, line }: CommandScope, 
   const deniesOutage = expectation.not && holdsIn(expectation, 'degraded') && holdsIn(expectation, 'healthy')
   if (!deniesOutage || mode.health.serviceProbe !== 'none' || health.observed.state === 'healthy' || health.areClientsServed) return
   const message = `"${expectation.text}" is not confirmed, because there is no probe. Put a request before it that succeeds under this fault`
-  session.warn({ code: 'unconfirmed-health', message, ...(line !== undefined && { line }) })
+  session.warn({ code: 'stale-evidence', message, ...(line !== undefined && { line }) })
 }
 
 /** Call with each evaluation of an `always` rule. */
@@ -33,14 +39,35 @@ export function noteAssumptions(scope: CommandScope, expectation: Expectation): 
   if (!mayProbeConfirm(scope, expectation)) awaitConfirmation(scope, expectation)
 }
 
-/** The warning is given at the end, so that an operation after the claim can still confirm it. */
+/** A request of the lab's own text may still confirm the claim, so the lab sends none yet. */
 function awaitConfirmation(scope: CommandScope, expectation: Expectation): void {
   const { session, line } = scope
-  for (const assumption of assumptionsOf(scope, expectation)) {
-    const message =
-      `"${expectation.text}" holds only by the lab's prediction (${assumption.why}), and no operation has confirmed it. ` +
-      'Add one that fails under this fault, without via=, options or a timeout under 1s'
-    session.unusedNames.await({ assumption }, { code: 'unconfirmed-health', message, ...(line !== undefined && { line }) })
+  const { text } = expectation
+  for (const assumption of assumptionsOf(scope, expectation).filter(({ isPrediction }) => isPrediction))
+    session.assumedClaims.set(`${line} ${text} ${assumption.fromNs}`, { assumption, text, line })
+}
+
+/**
+ * Sends a write if a claim still rests on the prediction that writes fail. Call it before the fault ends. A write halts a node whose disk
+ * is full or failing, so such a disk is tried only if the repair restarts nodes.
+ */
+export async function testAssumedClaims(
+  { run, session }: CommandScope,
+  { restartsNodes }: { readonly restartsNodes: boolean },
+): Promise<void> {
+  const claims = [...session.assumedClaims.values()].filter(({ assumption }) => !assumption.isConfirmed && assumption.toNs === null)
+  const canWrite = run.mode.operations.includes('put') && !isOwnOperation(run.mode, 'put') && run.clock.speed > 0
+  if (claims.length === 0 || !canWrite) return
+  const mayHalt = run.processViews().some(({ id }) => run.cluster.diskOf(id).full || run.cluster.diskOf(id).fail)
+  if (mayHalt && !restartsNodes) return
+  const client = await run.client(LAB_CLIENT)
+  const write = { f: 'put', key: WRITE_PROBE_KEY, value: '1', timeoutMs: DEFAULT_OPERATION_TIMEOUT_MS }
+  const { outcome } = await client.invoke(write, { recorded: false })
+  for (const { assumption, text, line } of claims) {
+    assumption.isConfirmed = true
+    if (outcome !== 'ok') continue
+    const why = `this held only by the lab's prediction (${assumption.why}), but a write succeeded under the same faults`
+    session.failLate({ text, line, why })
   }
 }
 

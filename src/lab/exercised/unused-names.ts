@@ -1,18 +1,17 @@
 /**
  * Follows the keys that assertions name, and warns about those that no operation has used. They are often typos.
- * An assumption about health waits for an operation in the same way, and a counter for a sign that it can grow.
+ * A counter waits in the same way for a sign that it can grow.
  */
-import type { Assumption } from '../../cluster/health/limit-evidence.ts'
 import type { EventColumns } from '../../history/event-columns.ts'
 import type { LabWarning } from '../../report/warning.ts'
 
-type Use = { readonly key: string } | { readonly claim: string; canCount(): boolean } | { readonly assumption: Assumption }
+type Use = { readonly key: string } | { readonly claim: string; canCount(): boolean }
 
 export class UnusedNames {
   /** By the text of the use, since a rule that is polled names its key many times. */
   readonly #awaited = new Map<string, { readonly use: Use; readonly warning: LabWarning }>()
 
-  /** Keeps `warning` until an operation has the key, the claim's counter can count, or the assumption is confirmed. */
+  /** Keeps `warning` until an operation has the key, or the claim's counter can count. */
   await(use: Use, warning: LabWarning): void {
     this.#awaited.set(JSON.stringify([use, warning.line]), { use, warning })
   }
@@ -31,10 +30,7 @@ export class UnusedNames {
       // A transaction's keys are not in this column, so after one any key may have been used.
       if (!history.isAdministrationAt(at)) keys.add(history.keyAt(at) || null)
     }
-    const isUsed = (use: Use): boolean => {
-      if ('assumption' in use) return use.assumption.isConfirmed
-      return 'key' in use ? keys.has(use.key) || keys.has(null) : use.canCount()
-    }
+    const isUsed = (use: Use): boolean => ('key' in use ? keys.has(use.key) || keys.has(null) : use.canCount())
     return awaited.filter(({ use }) => !isUsed(use)).map(({ warning }) => warning)
   }
 }

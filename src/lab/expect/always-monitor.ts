@@ -74,7 +74,7 @@ export class AlwaysMonitor {
     this.#timer = setInterval(() => void this.pollNow(), POLL_MS)
   }
 
-  /** Starts monitoring a rule. The nodes that it refers to (such as `leader`) are fixed now. Throws Refusal. */
+  /** Starts monitoring a rule. Its node sets are fixed now, except `all` and the leader. Throws Refusal. */
   async arm(expectation: Expectation, line?: number): Promise<void> {
     const rule: ArmedRule = {
       expectation,
@@ -263,6 +263,7 @@ export class AlwaysMonitor {
     // then `unknown`.
     const undecided = evaluation.undecided && !isCheckerVerdict(rule)
     if (!undecided) rule.evidence = withObservation(rule.evidence, scope.run.clock.nowNs())
+    if (evaluation.holds) scope.session.noteJudged(scope.run.clock.nowNs())
     if (evaluation.holds || undecided) {
       rule.brokenSinceNs = null
       return
@@ -289,11 +290,11 @@ export class AlwaysMonitor {
   async #evaluate(rule: ArmedRule, scope: CommandScope): Promise<ClaimEvaluation> {
     try {
       const members = scope.run.cluster.ids.join()
-      // Only `all` follows the membership. Every other node set stays as it was when the rule was armed.
+      // `all` follows the membership, and `leader` the elections. Every other node set stays as it was when the rule was armed.
       if (members !== rule.members && nodeSetOf(rule) === 'all') rule.evaluate = null
+      if (rule.leader !== null && rule.leader !== (scope.run.summary().leader ?? rule.leader)) rule.evaluate = null
       rule.members = members
       rule.evaluate ??= await this.#createEvaluator(rule)
-      warnIfLeaderChanged(scope, rule)
       return await rule.evaluate()
     } catch (error) {
       return { holds: false, undecided: true, actual: messageOf(error) }
@@ -307,13 +308,6 @@ function isCheckerVerdict({ expectation: { claim } }: ArmedRule): boolean {
 
 function nodeSetOf({ expectation: { claim } }: ArmedRule): string | undefined {
   return claim.kind === 'comparison' && 'nodes' in claim.fact ? claim.fact.nodes?.text : undefined
-}
-
-function warnIfLeaderChanged({ run, session }: CommandScope, { leader, expectation, line }: ArmedRule): void {
-  const current = leader === null ? null : run.summary().leader
-  if (current === null || current === leader) return
-  const message = `"always ${expectation.text}" watches ${leader}, and not its successor ${current}. Name the nodes with "all" or "let"`
-  session.warn({ code: 'outdated-role', message, ...(line !== undefined && { line }) })
 }
 
 function whyUndecided({ lastEvaluation }: ArmedRule): string {

@@ -5,7 +5,6 @@ import { namesOneOf } from '../../models/anomaly-names.ts'
 import { READ_RECOVERS } from '../../models/id-workload.ts'
 import { isLeaderSubject } from '../../protocol/leader-labels.ts'
 import { INVARIANTS_CHECK } from '../../protocol/mode-checks.ts'
-import { plural } from '../../util/plural.ts'
 import type { CommandScope } from '../commands/command-context.ts'
 import { Refusal } from '../commands/command-outcome.ts'
 import { type FactObservation, findSubject } from '../commands/subject-reader.ts'
@@ -19,7 +18,7 @@ import { runCheck } from './checks/check-runner.ts'
 import { findModeCheck, judgeLiveCheck } from './checks/mode-checks.ts'
 import type { ClaimEvaluator } from './claim-evaluation.ts'
 import { operandValue } from './counter-claims.ts'
-import { createFactReader, loadConflictsIn } from './fact-reader.ts'
+import { createFactReader } from './fact-reader.ts'
 import { evaluateHealth } from './health-expectation.ts'
 import { decisiveOmission } from './omission.ts'
 import type { OmittedRequests } from './omission-types.ts'
@@ -73,9 +72,7 @@ async function comparisonEvaluator(scope: CommandScope, comparison: Comparison, 
     if (vacant !== undefined) return { holds: false, undecided: true, early: true, isVacant: true, actual: describe(vacant) }
     if (wrong === undefined && earlier === undefined)
       warnIfConstant(scope, expectation, comparison, { wanted, observed: observations.map(({ value }) => value) })
-    const conflicts = wrong === undefined ? 0 : loadConflictsIn(scope, fact)
-    const note = conflicts === 0 ? '' : ` (with ${plural(conflicts, 'conflict')} of the load, which unserved-ops does not count)`
-    const actual = `${describe(wrong ?? observations[0])}${note}`
+    const actual = describe(wrong ?? observations[0])
     if (wrong !== undefined) return { holds: false, undecided: false, actual }
     const omitted = observations.map(omittedIn).find((each) => each !== undefined)
     return { holds: true, undecided: false, actual, ...(omitted !== undefined && { omitted }) }

@@ -14,7 +14,7 @@ import { observeApplication } from './application-facts.ts'
 import { measureClockOffset } from './clock-offset.ts'
 import { unsentSince } from './due-waits.ts'
 import { lamportTime, lastSentMessage, orderOfEvents } from './happened-before-queries.ts'
-import { countLoadConflicts, countOperations } from './history-queries.ts'
+import { countOperations } from './history-queries.ts'
 import { countOf, countUnserved, type LatencyFact, latencyMs, minSamplesOf, waitsSince } from './latency-statistics.ts'
 import { linkCounters, type MetricCounters, nodeCounters, sumCounter, USAGE_METRICS } from './metric-counters.ts'
 import { omissionOfLatency, omissionOfRatio, roundRatio } from './omission.ts'
@@ -139,11 +139,6 @@ export function healthStatesSinceMark({ run, session }: CommandScope): readonly 
 
 function baselineOf({ session, ruleBaseline }: CommandScope): CountBaseline {
   return ruleBaseline?.() ?? session.mark
-}
-
-/** Returns how much of the fact's value comes from the conflicts of a load. Only `failed-ops` includes them. */
-export function loadConflictsIn(scope: CommandScope, fact: Fact): number {
-  return fact.kind === 'count' && fact.name === 'failed-ops' ? countLoadConflicts(scope.run.history.events(), baselineOf(scope)) : 0
 }
 
 async function count(scope: CommandScope, name: CountName | 'acked' | 'unknown', client: string | null = null): Promise<number> {

@@ -40,11 +40,13 @@ export function scanOperations(
 /** Returns the value of a counter of operations, such as `acked` or `unserved-ops`. */
 export function countOperations(history: EventColumns, counter: string, baseline: Baseline, client: string | null): number {
   if (counter === 'unserved-ops') return countCompletions(history, baseline, client, (at) => !isServedAt(history, at))
+  if (counter === 'failed-ops')
+    return countCompletions(history, baseline, client, (at) => history.typeAt(at) === 'fail' && !isConflictOfLoad(history, at))
   const outcome = COUNTED_OUTCOMES[counter]
   return countCompletions(history, baseline, client, (at) => outcome === undefined || history.typeAt(at) === outcome)
 }
 
-const COUNTED_OUTCOMES: Readonly<Record<string, 'ok' | 'fail' | 'info'>> = { acked: 'ok', 'failed-ops': 'fail', unknown: 'info' }
+const COUNTED_OUTCOMES: Readonly<Record<string, 'ok' | 'info'>> = { acked: 'ok', unknown: 'info' }
 
 /** Returns the operations invoked at or after `sinceNs`, each at the time of its end. One that is still open is observed now. */
 export function observedOperations(history: EventColumns, sinceNs: number, client: string | null, nowNs: number): Evidence {
@@ -55,10 +57,9 @@ export function observedOperations(history: EventColumns, sinceNs: number, clien
   return open.length === 0 ? evidence : { observations: evidence.observations + open.length, lastNs: nowNs }
 }
 
-/** Counts the operations of a load that failed although they were served, such as a `cas` that found another value. */
-export function countLoadConflicts(history: EventColumns, baseline: Baseline): number {
-  const isConflict = (at: number): boolean => history.typeAt(at) === 'fail' && isServedAt(history, at)
-  return countCompletions(history, baseline, null, (at) => isConflict(at) && !isUserClient(history.clientAt(at) ?? ''))
+/** Whether a failed operation is one of a load and was served, as a `cas` that found another value. A load has these without any fault. */
+function isConflictOfLoad(history: EventColumns, at: number): boolean {
+  return isServedAt(history, at) && !isUserClient(history.clientAt(at) ?? '')
 }
 
 /** Counts the operations of all clients that were answered with `conflict`, as `load stop` does. The history calls that of a `cas` `differs`. */

@@ -1,6 +1,5 @@
 /** Compares a command's answer with the lines below it in a lab file, and says what the comparison means for the lab. */
 
-import type { LabWarning } from '../../report/warning.ts'
 import { rephraseForDisplay } from '../../util/answer-phrases.ts'
 import { quotedStringsIn } from '../../util/quoted-text.ts'
 import type { Answer } from '../answer-types.ts'
@@ -9,7 +8,7 @@ import { executeHelp } from '../commands/session-commands.ts'
 import type { LabPort } from '../lab-interface.ts'
 import { formatAnswer } from '../language/answers/answer-format.ts'
 import { expectedLinesOf, matchAnswer, matchesEarlierWording, type PrintedAnswer } from '../language/answers/answer-matching.ts'
-import { alternativesOf, isAnyLines } from '../language/answers/expected-line.ts'
+import { alternativesOf } from '../language/answers/expected-line.ts'
 import type { ParsedCommand } from '../language/command-ast.ts'
 import { answerFormatOf, innermostCommand, isClientCommand, isDataCommandLine } from '../language/command-classification.ts'
 import { givesVerdict } from '../language/command-effect.ts'
@@ -20,7 +19,7 @@ import { parseLine } from '../language/parser/command-parser.ts'
 
 export type Comparison = PrintedAnswer &
   (
-    | { readonly outcome: 'match' | 'earlier-wording'; readonly warning: Pick<LabWarning, 'code' | 'message'> | null }
+    | { readonly outcome: 'match' | 'earlier-wording' }
     /** `forgotten-prompt`: an expected line looks like a command, which `--update` must not replace. */
     | { readonly outcome: 'mismatch' | 'forgotten-prompt'; readonly why: string }
   )
@@ -32,17 +31,18 @@ export async function compareAnswer(lab: LabPort, step: LabStep, answer: Answer)
   const printed = { answer, lines }
   const [first = ''] = lines
   if (expected.length === 0)
-    return answer.status === 'ok'
-      ? { ...printed, outcome: 'match', warning: null }
-      : { ...printed, outcome: 'mismatch', why: rephraseForDisplay(first) }
+    return answer.status === 'ok' ? { ...printed, outcome: 'match' } : { ...printed, outcome: 'mismatch', why: rephraseForDisplay(first) }
   // A `*` that stands for a program's output must not match its failure.
   if (command.name === 'exec' && answer.status !== 'ok' && !namesStatus(step, answer))
     return { ...printed, outcome: 'mismatch', why: `expected ${expected[0]}, got ${first}` }
+  const accept = (outcome: 'match' | 'earlier-wording'): Comparison => {
+    const why = lab.session.isPlayed ? null : whyHiddenFailure(step, printed)
+    return why === null ? { ...printed, outcome } : { ...printed, outcome: 'mismatch', why }
+  }
   const match = matchAnswer(expected, printed)
-  if (match.ok || matchesWhenMasked(lab, step, printed)) return { ...printed, outcome: 'match', warning: warningOf(step, answer) }
+  if (match.ok || matchesWhenMasked(lab, step, printed)) return accept('match')
   for (const page of [earlierPageOf(lab, command), printed])
-    if (page !== null && (await matchesEarlierWording(expected, page, typedData(lab))))
-      return { ...printed, outcome: 'earlier-wording', warning: warningOf(step, answer) }
+    if (page !== null && (await matchesEarlierWording(expected, page, typedData(lab)))) return accept('earlier-wording')
   const why = `expected ${match.expected}, got ${match.actual}`
   const forgotten = expected.find((line) => looksLikeCommand(lab, line, printed))
   if (forgotten !== undefined)
@@ -73,27 +73,18 @@ export function namesStatus({ expected: [first = ''] }: LabStep, { status }: Pic
   return alternativesOf(first).some((pattern) => pattern.startsWith(status))
 }
 
-/** Warns if the expected lines let an assertion fail, or a command be refused, although they do not ask for that. */
-function warningOf(step: LabStep, answer: Answer): Pick<LabWarning, 'code' | 'message'> | null {
-  const { name } = innermostCommand(step.command)
-  const { text } = step.command
-  const accepts = (other: PrintedAnswer['answer']): boolean =>
-    matchAnswer(step.expected, { answer: other, lines: formatAnswer({ ...other, ms: 0 }, name) }).ok
-  if (name === 'expect' && answer.status === 'ok' && accepts({ status: 'fail', code: 'expected' }))
-    return { code: 'hidden-failure', message: `"${text}" cannot fail, because the line below it accepts a failure. Remove that line` }
-  if (step.expected.some((line) => !isAnyLines(line) && alternativesOf(line).includes('*')))
-    return { code: 'constant-comparison', message: `the answer of "${text}" is not tested, because the alternative * matches anything` }
-  const isAssertion = givesVerdict(innermostCommand(step.command)) || name === 'run'
+/** A failed assertion or a refused command passes only if the expected lines ask for it. Returns null if it passes, or did not fail. */
+function whyHiddenFailure(step: LabStep, { answer, lines: [first = ''] }: PrintedAnswer): string | null {
+  const command = innermostCommand(step.command)
+  const isAssertion = givesVerdict(command) || command.name === 'run'
   if (answer.status === 'ok' || (!isAssertion && answer.status !== 'refused')) return null
-  const namesVerdict =
-    answer.verdicts?.some((each) => step.expected.some((line) => line.includes(`${each.name}: ${each.verdict}`))) === true
-  if (namesVerdict || (namesStatus(step, answer) && !accepts({ status: 'ok' }))) return null
+  const success = { answer: { status: 'ok' }, lines: formatAnswer({ status: 'ok', ms: 0 }, command.name) } as const
+  const asksForStatus = namesStatus(step, answer) && !matchAnswer(step.expected, success).ok
+  const worst = answer.verdicts?.filter(({ verdict }) => verdict === answer.verdicts?.[0]?.verdict) ?? []
+  const asksForVerdict = worst.some(({ name, verdict }) => step.expected.some((line) => line.includes(`${name}: ${verdict}`)))
+  if (asksForStatus || asksForVerdict) return null
   const [facts] = expectedLinesOf({ answer, lines: [] })
-  const what = answer.status === 'refused' ? `was refused (${answer.text})` : 'did not hold'
-  return {
-    code: 'hidden-failure',
-    message: `"${text}" ${what}, but the line below it accepts that. Remove that line, or write what you expect: ${facts}`,
-  }
+  return `${rephraseForDisplay(first)}; a wildcard does not accept that. If the lab means it, write: ${facts}`
 }
 
 /** The values that the session's commands hold. Reports such as `peek` and `check` repeat them. */

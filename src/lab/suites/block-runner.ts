@@ -15,6 +15,8 @@ import { emitSample } from '../run/recording/event-emitters.ts'
 import type { CountBaseline } from '../session.ts'
 import { compareAnswer, namesStatus } from './answer-comparison.ts'
 import type { BlockState } from './block-state.ts'
+import { awaitScheduledCommands } from './cluster-end.ts'
+import { noteJudgedAnswer } from './judged-results.ts'
 
 export interface BlockRunnerOptions {
   readonly lab: Lab
@@ -51,6 +53,8 @@ export class BlockRunner {
     await this.begin(block)
     await this.perform(block, block.block.steps, shouldContinue)
     await this.#judgeLoadIfUnprepared(block)
+    // The end of the block stops `every`.
+    if (shouldContinue() && !block.wrong) await awaitScheduledCommands(this.#options.lab, this.#options.signal, { ofRepeatedOnly: true })
     this.end(block)
   }
 
@@ -141,6 +145,7 @@ export class BlockRunner {
       const isUnexpected = comparison.outcome === 'mismatch' && !isCut
       const excuse = isUnexpected ? await excuseOfStep({ run, session, signal, author: 'lab' }, step, answer, startedMs * 1e6) : null
       const result = block.judge(step, comparison, timing, isCut, excuse)
+      if (result.passed) noteJudgedAnswer(lab, block.block, step, answer)
       const waitNote = answer.status === 'ok' && answer.facts?.waitedFor !== undefined ? `\n# ${answer.note}` : ''
       this.#options.onCommand?.({ ...progress, answer: `${result.actual}${waitNote}` })
       this.#options.onJudged?.(block, result, answer)

@@ -2,14 +2,13 @@
 
 import { abortedCommand } from '../../report/formats/reporter-phrases.ts'
 import type { CaseResult, CaseStatus, CommandResult, Stall } from '../../report/result.ts'
-import type { LabWarning } from '../../report/warning.ts'
 import type { LabEvent } from '../answer-types.ts'
 import { expectedLinesOf } from '../language/answers/answer-matching.ts'
 import type { RecordedAnswer } from '../language/answers/answer-update.ts'
 import { innermostCommand } from '../language/command-classification.ts'
 import { givesVerdict } from '../language/command-effect.ts'
 import type { LabBlock, LabStep } from '../language/lab-file/lab-file-types.ts'
-import type { Comparison } from './answer-comparison.ts'
+import { type Comparison, namesStatus } from './answer-comparison.ts'
 
 const MAX_KEPT_EVENTS = 10
 /** A stall reported up to this long after a block's end is still attributed to the block, since a stall is reported only once it ends. */
@@ -24,7 +23,6 @@ export class BlockState {
   waiting = 0
   /** The answers collected for `--update`. An `expect` or `check` that fails is not among them. */
   readonly answers: RecordedAnswer[] = []
-  readonly warnings: LabWarning[] = []
   readonly #rule: AnswerRule
   #status: CaseStatus = 'skipped'
   #why: string | null = null
@@ -108,18 +106,14 @@ export class BlockState {
     const { name } = innermostCommand(command)
     const isVerdict = givesVerdict(innermostCommand(command))
     const isStalled = excuse !== null || answer.code === 'stall'
-    const mustHold = isVerdict || name === 'run' || unprepared !== undefined || isStalled
+    const isNewlyRefused = answer.status === 'refused' && !namesStatus(step, answer)
+    const mustHold = isVerdict || isNewlyRefused || name === 'run' || unprepared !== undefined || isStalled
     const isRewriting = this.#rule === 'rewrite' && outcome !== 'forgotten-prompt' && !(mustHold && outcome === 'mismatch')
-    const passed = !cut && (isRewriting || 'warning' in comparison)
+    const passed = !cut && (isRewriting || !('why' in comparison))
     // A violation that a checker found counts even in a step that only prepares the test.
     const isViolation = answer.verdicts?.some(({ verdict }) => verdict === 'invalid') === true
     const isUnprepared = unprepared !== undefined && !passed && !cut && !isViolation
     if (isRewriting && !cut) this.answers.push({ line, isExpected: outcome === 'match', patterns: expectedLinesOf(comparison) })
-    if (!cut && 'warning' in comparison && comparison.warning !== null) this.warnings.push({ ...comparison.warning, file: this.file, line })
-    if (isRewriting && !cut && outcome === 'mismatch' && answer.status === 'refused') {
-      const message = `"${command.text}" was refused (${answer.text}), and --update now expects that. Correct the command if it should run`
-      this.warnings.push({ code: 'hidden-failure', message, file: this.file, line })
-    }
     const result: CommandResult = {
       line,
       command: command.text,
@@ -133,7 +127,7 @@ export class BlockState {
       ...timing,
     }
     this.#commands.push(result)
-    if (passed || cut || 'warning' in comparison) return result
+    if (passed || cut || !('why' in comparison)) return result
     if (isUnprepared) {
       if (this.wrong) return result
       this.fail('unknown', `no verdict: ${unprepared}`)

@@ -1,15 +1,15 @@
 /** The checks at the end of a lab: recovery from all faults, checks of node state, history checkers, and the `always` rules. */
 
 import { checkCatalog } from '../../checkers/catalog.ts'
-import { hasAcknowledgedOperation } from '../../history/final-reads.ts'
+import { NOTHING_LOST } from '../../models/id-workload.ts'
 import { ACTIONS_RECOVER, INVARIANTS_CHECK } from '../../protocol/mode-checks.ts'
 import type { CheckResult } from '../../report/result.ts'
 import type { RunClock } from '../../util/io/run-clock.ts'
 import { endOpenTransactions } from '../commands/transactions/open-transactions.ts'
-import { warnIfChecksStale } from '../exercised/stale-evidence.ts'
+import { warnIfFaultUnjudged, warnIfVerdictStale } from '../exercised/stale-evidence.ts'
 import { alwaysResultToCheck } from '../expect/always-monitor.ts'
 import { checkActionRecovery } from '../expect/checks/action-recovery.ts'
-import { checksInUse, hasHttpWrites, hasNoRequest } from '../expect/checks/check-runner.ts'
+import { checksInUse, hasNoAcknowledgedRequest, hasNoRequest } from '../expect/checks/check-runner.ts'
 import { findModeCheck, liveChecksInUse } from '../expect/checks/mode-checks.ts'
 import { checkTermination } from '../expect/checks/recovery-liveness-check.ts'
 import { longestRefusalWaitMs } from '../expect/checks/refused-key-wait.ts'
@@ -18,15 +18,18 @@ import { checkStuckKeys, RECOVERS_CHECK } from '../expect/checks/stuck-keys.ts'
 import { EffectWatch } from '../expect/effect-watch.ts'
 import type { Lab } from '../lab.ts'
 import type { ParsedCommand } from '../language/command-ast.ts'
+import { innermostCommand } from '../language/command-classification.ts'
 import type { LabRun } from '../language/lab-file/lab-file-types.ts'
 import type { Run } from '../run/run.ts'
-import { noteBrokenRules, noteLogs } from './result-notes.ts'
+import { noteLogs } from './result-notes.ts'
 import { allowStatedDivergence, statedDivergenceOf } from './stated-divergence.ts'
 
 /** The timeout of each check, and of all `always` rules together. A check that reaches a verdict needs far less. */
 export const CHECK_TIMEOUT_MS = 180_000
 
-const NO_DATA_HINT = 'If the lab is not about data, add "checks: none" to its front matter'
+const LINEARIZABLE = 'linearizable'
+
+type CheckProgress = (name: string, done: number, of: number) => void
 
 /**
  * Runs the final checks. If `modeChecks` is false (`checks: none` in the lab), only the `always` rules are checked. On abort, returns the
@@ -37,68 +40,100 @@ export async function runFinalChecks(
   modeChecks: boolean,
   labRun: LabRun,
   signal: AbortSignal,
-  onCheck: (name: string, done: number, of: number) => void = () => {},
+  onCheck?: CheckProgress,
+): Promise<readonly CheckResult[]> {
+  const { run } = lab
+  await run.endSlowMotion()
+  const ofCluster = modeChecks ? await checkCluster(lab, labRun, signal, onCheck) : []
+  const judgeRules = async (): Promise<CheckResult[]> => (await lab.always.finish({ patient: true })).map(alwaysResultToCheck)
+  const ofRules = await resultsInTime(run, 'always', signal, judgeRules)
+  warnIfFaultUnjudged(lab)
+  await lab.session.warnOfUntested(run)
+  noteLogs(run, lab.session)
+  // The report needs the messages of the lab's last operations, which no periodic sample has yet.
+  if (!signal.aborted) await run.sceneTracker.catchUp()
+  return [...ofCluster, ...ofRules]
+}
+
+/** Undoes the faults, and runs the checks of the mode and those that the lab adds. `labRun` must end where the cluster ends. */
+export async function checkCluster(
+  lab: Lab,
+  labRun: LabRun,
+  signal: AbortSignal,
+  onCheck: CheckProgress = () => {},
 ): Promise<readonly CheckResult[]> {
   const results: CheckResult[] = []
   const { run } = lab
   const { addedChecks = [] } = labRun
   const hasExcusedBug = run.options.bug !== 'none' && labRun.excusesBug !== false
-  await run.endSlowMotion()
   const runWithTimeout = async (name: string, work: () => Promise<readonly CheckResult[]>): Promise<void> => {
-    const timeoutMs =
-      CHECK_TIMEOUT_MS * run.options.patience + (checkCatalog.get(name)?.wantsReads === 'every-key' ? longestRefusalWaitMs(run) : 0)
-    if (!signal.aborted) results.push(...((await withTimeout(run.clock, timeoutMs, signal, work())) ?? [timedOutResult(name, timeoutMs)]))
+    results.push(...(await resultsInTime(run, name, signal, work)))
   }
-  if (modeChecks) {
-    const divergence = statedDivergenceOf(lab, commandsSinceReset(labRun))
-    // The recovery would hide what the lab's last fault does to a rule.
-    if (!signal.aborted) await lab.always.catchUp()
-    if (run.mode.checks.includes(INVARIANTS_CHECK)) await outlastLastChange(lab, signal)
-    if (run.load.running) await lab.execute(lab.parse('load stop'), { author: 'lab', signal })
-    // A deliberate bug may never become healthy, so skip the recovery check unless there are faults to undo.
-    const hasFaults = run.chaos !== null || run.faults().length > 0
-    onCheck('termination', 0, 1 + checksInUse(run).length)
-    if (!hasExcusedBug || hasFaults) await runWithTimeout('termination', async () => [await checkTermination(lab, hasExcusedBug)])
-    else lab.session.cancelScheduledFaults()
-    await endOpenTransactions(run)
-    const [termination] = results
-    // Run the checks of node state first, because the history checkers' final reads would trigger read repair. Skip them if injected damage
-    // prevented recovery.
-    const live = termination?.verdict === 'invalid' && termination.passed ? [] : await liveChecksInUse(run)
-    // A short lab may end before the first periodic snapshot, without which the invariants would not count as in use.
-    if (run.mode.checks.includes(INVARIANTS_CHECK)) await run.sceneTracker.pollInvariants()
-    const names = [...live.map((spec) => spec.name), ...checksInUse(run)]
-    names.push(...addedChecks.filter((name) => !names.includes(name) && name !== ACTIONS_RECOVER))
-    for (const name of withStallCheck(run, names)) {
-      onCheck(name, names.includes(name) ? 1 + names.indexOf(name) : names.length, 1 + names.length)
-      await runWithTimeout(name, async () => {
-        const verdict = await lab.finalCheck(name)
-        const wanted = expectsViolation(lab.run, labRun, name) ? 'invalid' : 'valid'
-        // With a deliberate bug, the invariants check passes whatever its verdict: whether it catches the bug depends on
-        // timing.
-        const isExcused = name === INVARIANTS_CHECK && wanted === 'valid' && hasExcusedBug
-        if (isExcused && verdict.verdict === 'invalid') return [{ name, ...verdict, passed: true, excused: true }]
-        const history = run.history.events()
-        // A lab that sends no request is not about data. Its result says so through `outOfScopeOf`.
-        if (verdict.verdict === 'unknown' && hasNoRequest(run) && !isOwnCheck(run, name) && !addedChecks.includes(name)) return []
-        if (verdict.verdict === 'unknown' && !isExcused && !hasAcknowledgedOperation(history) && !hasHttpWrites(history))
-          return [{ name, ...verdict, why: `${verdict.why}. ${NO_DATA_HINT}`, passed: false }]
-        const why = verdict.notJudged === undefined ? verdict.why : `${verdict.why}; ${verdict.notJudged}`
-        return [await allowStatedDivergence(run, divergence, { name, ...verdict, why, passed: isExcused || verdict.verdict === wanted })]
-      })
-    }
-    warnIfChecksStale(lab, results)
-    if (lab.exercised.chaos !== undefined && termination?.verdict === 'valid' && !hasExcusedBug)
-      await runWithTimeout(RECOVERS_CHECK, () => checkStuckKeys(run))
-    if (!signal.aborted) results.push(...(await actionRecoveryResults(lab, addedChecks, signal)))
+  const divergence = statedDivergenceOf(lab, commandsSinceReset(labRun))
+  // The recovery would hide what the lab's last fault does to a rule.
+  if (!signal.aborted) await lab.always.catchUp()
+  if (run.mode.checks.includes(INVARIANTS_CHECK)) await outlastLastChange(lab, signal)
+  if (run.load.running) await lab.execute(lab.parse('load stop'), { author: 'lab', signal })
+  // A deliberate bug may never become healthy, so skip the recovery check unless there are faults to undo.
+  const hasFaults = run.chaos !== null || run.faults().length > 0
+  onCheck('termination', 0, 1 + checksInUse(run).length)
+  if (!hasExcusedBug || hasFaults) await runWithTimeout('termination', async () => [await checkTermination(lab, hasExcusedBug)])
+  else lab.session.cancelScheduledFaults()
+  await endOpenTransactions(run)
+  const [termination] = results
+  // Run the checks of node state first, because the history checkers' final reads would trigger read repair. Skip them if injected damage
+  // prevented recovery.
+  const live = termination?.verdict === 'invalid' && termination.passed ? [] : await liveChecksInUse(run)
+  // A short lab may end before the first periodic snapshot, without which the invariants would not count as in use.
+  if (run.mode.checks.includes(INVARIANTS_CHECK)) await run.sceneTracker.pollInvariants()
+  const names = [...live.map((spec) => spec.name), ...checksInUse(run)]
+  names.push(...addedChecks.filter((name) => !names.includes(name) && name !== ACTIONS_RECOVER))
+  for (const name of withStallCheck(run, names)) {
+    onCheck(name, names.includes(name) ? 1 + names.indexOf(name) : names.length, 1 + names.length)
+    await runWithTimeout(name, async () => {
+      const verdict = await lab.finalCheck(name)
+      const wanted = expectsViolation(lab.run, labRun, name) ? 'invalid' : 'valid'
+      // With a deliberate bug, the invariants check passes whatever its verdict: whether it catches the bug depends on
+      // timing.
+      const isExcused = name === INVARIANTS_CHECK && wanted === 'valid' && hasExcusedBug
+      if (isExcused && verdict.verdict === 'invalid') return [{ name, ...verdict, passed: true, excused: true }]
+      const isIdle = hasNoData(run, name) && !addedChecks.includes(name)
+      if (verdict.verdict === 'unknown' && isIdle) return []
+      lab.session.hasJudged ||= !isIdle
+      warnIfVerdictStale(lab, name, verdict)
+      const why = verdict.notJudged === undefined ? verdict.why : `${verdict.why}; ${verdict.notJudged}`
+      const passed = isExcused || verdict.verdict === wanted || (verdict.verdict === 'invalid' && isStatedViolation(lab, name))
+      return [await allowStatedDivergence(run, divergence, { name, ...verdict, why, passed })]
+    })
   }
-  await runWithTimeout('always', async () => (await lab.always.finish({ patient: true })).map(alwaysResultToCheck))
-  await lab.session.warnOfUntested(run)
-  noteBrokenRules(run, lab.session)
-  noteLogs(run, lab.session)
-  // The report needs the messages of the lab's last operations, which no periodic sample has yet.
-  if (!signal.aborted) await run.sceneTracker.catchUp()
+  if (lab.exercised.chaos !== undefined && termination?.verdict === 'valid' && !hasExcusedBug)
+    await runWithTimeout(RECOVERS_CHECK, () => checkStuckKeys(run))
+  if (!signal.aborted) results.push(...(await actionRecoveryResults(lab, addedChecks, signal)))
   return results
+}
+
+async function resultsInTime(
+  run: Run,
+  name: string,
+  signal: AbortSignal,
+  work: () => Promise<readonly CheckResult[]>,
+): Promise<readonly CheckResult[]> {
+  if (signal.aborted) return []
+  const timeoutMs =
+    CHECK_TIMEOUT_MS * run.options.patience + (checkCatalog.get(name)?.wantsReads === 'every-key' ? longestRefusalWaitMs(run) : 0)
+  return (await withTimeout(run.clock, timeoutMs, signal, work())) ?? [timedOutResult(name, timeoutMs)]
+}
+
+/** Whether the lab's data gives a check that it did not ask for nothing to judge. The result says so through `outOfScopeOf`. */
+function hasNoData(run: Run, name: string): boolean {
+  if (hasNoRequest(run)) return !isOwnCheck(run, name)
+  return checkCatalog.has(name) && hasNoAcknowledgedRequest(run)
+}
+
+/** Whether the lab has said that the check is violated. A history with a lost write cannot be linearizable. */
+function isStatedViolation({ run, session: { statedViolations } }: Lab, name: string): boolean {
+  if (findModeCheck(run, name)?.reads === 'states') return false
+  return statedViolations.has(name) || (name === LINEARIZABLE && statedViolations.has(NOTHING_LOST))
 }
 
 /** The check has its own time limits. A violation that the command `check` has found stands, and is not awaited a second time. */
@@ -155,5 +190,5 @@ export function expectsViolation({ options }: Run, labRun: LabRun, checker: stri
 
 function commandsSinceReset({ parts }: LabRun): readonly ParsedCommand[] {
   const commands = parts.flatMap((part) => (part.kind === 'lab' ? part.steps.map(({ command }) => command) : []))
-  return commands.slice(commands.findLastIndex(({ name }) => name === 'reset') + 1)
+  return commands.slice(commands.findLastIndex((command) => innermostCommand(command).name === 'reset') + 1)
 }

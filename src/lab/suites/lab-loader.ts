@@ -3,7 +3,7 @@
 import { accessSync, constants, readdirSync, statSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { checkCatalog } from '../../checkers/catalog.ts'
-import { modes } from '../../modes/core-modes.ts'
+import { findMode, modes } from '../../modes/core-modes.ts'
 import { hasApp } from '../../protocol/application/app-spec.ts'
 import type { Mode } from '../../protocol/mode.ts'
 import { locatedMessage } from '../../report/formats/scope-phrases.ts'
@@ -13,7 +13,7 @@ import { displayPath } from '../../util/io/user-script-files.ts'
 import { DESCRIBE_THE_APP } from '../language/lab-file/front-matter.ts'
 import { isLabText, type LabContext, type LabParseResult, parseLab } from '../language/lab-file/lab-file-parser.ts'
 import { firstNonAsciiCommandLine } from '../language/lab-file/lab-file-splitter.ts'
-import { describeLabProblem, type LabProblem, type ParsedLab as LabText } from '../language/lab-file/lab-file-types.ts'
+import { describeLabProblem, type LabProblem, type LabRun, type ParsedLab as LabText } from '../language/lab-file/lab-file-types.ts'
 import { findSkippedBlocks } from '../language/lab-file/malformed-block-finder.ts'
 import { parseMatrix } from '../language/lab-file/matrix.ts'
 import { parseLine } from '../language/parser/command-parser.ts'
@@ -22,9 +22,10 @@ import { UsageError } from '../usage-error.ts'
 import { replacesMissingFile, resolveLabPath, suiteHint } from './bundled-labs.ts'
 import { bundledModesIn, withModes } from './bundled-modes.ts'
 import { readTextFile, type TextFile } from './encoding-aware-file.ts'
+import { mistakesOf } from './lab-mistakes.ts'
 import { findMarkdownFiles, isMarkdown, pathKindOf } from './markdown-files.ts'
 import { LabProtocols } from './protocol-file-loader.ts'
-import { asksForStrict, findLabWithoutMode, findMisnamedLab, type SkippedLab } from './skipped-files.ts'
+import { findLabWithoutMode, findMisnamedLab, type SkippedLab } from './skipped-files.ts'
 import { filterFlagsOf, selectsFile, selectsRun, type TestFilter } from './test-filter.ts'
 
 export interface LabSource {
@@ -34,8 +35,6 @@ export interface LabSource {
   readonly lab: LabText
   /** The user-written protocols that the lab names, as they were loaded when the lab was read. */
   readonly protocols?: readonly Mode[]
-  /** The blocks of this file that look like commands, but do not run. */
-  readonly warnings?: readonly LabWarning[]
 }
 
 export interface LabSelection extends Pick<LabContext, 'appSettings' | 'isListing' | 'overrides'>, TestFilter {
@@ -46,17 +45,19 @@ export interface LabSelection extends Pick<LabContext, 'appSettings' | 'isListin
   readonly tags: readonly string[]
   /** A protocol file to run instead of the protocol files that the labs name. */
   readonly mode?: string
-  /** Receives the warnings as text if there is no `warn`, or if the selection fails and so has no result to hold them. */
+  /** Whether the labs are to run as tests. A part that would not run as it seems to is then an error, and so is a mistake in a lab. */
+  readonly areTests?: boolean
+  /** Receives what would be such an error, if the labs are no tests. */
   readonly note?: (text: string) => void
-  /** Receives a warning for each part of the selection that does not run as it seems to. */
-  readonly warn?: (warning: LabWarning) => void
   /** Whether the selection may hold no lab, because the caller has other tests to run. */
   readonly mayBeEmpty?: boolean
   /** Whether the labs' expected answers will be rewritten, which needs all configurations of a lab. */
   readonly update?: boolean
 }
 
-type Warn = (warning: LabWarning) => void
+/** A part of the selection that does not run as it seems to. */
+type Omission = Omit<LabWarning, 'code'>
+type OnOmission = (omission: Omission) => void
 
 export const labContext: LabContext = { modes: [...modes.values()], checkers: [...checkCatalog.values()] }
 
@@ -64,10 +65,12 @@ export const labContext: LabContext = { modes: [...modes.values()], checkers: [.
 export async function loadLabs(selection: LabSelection): Promise<readonly LabSource[]> {
   const protocols = new LabProtocols(selection.mode)
   const files: ParsedFile[] = []
-  const warnings: LabWarning[] = []
-  for (const read of selection.paths.flatMap((path) => readLabFilesAt(path, selection, (warning) => warnings.push(warning))))
+  const omissions: Omission[] = []
+  for (const read of selection.paths.flatMap((path) => readLabFilesAt(path, selection, (omission) => omissions.push(omission))))
     if (selectsFile(selection, read.file)) files.push({ ...read, ...(await parseForSelection(read, selection, protocols)) })
-  const labs = await configureLabs(selectLabs(files, selection, warnings), selection, protocols)
+  const labs = await configureLabs(selectLabs(files, selection, omissions), selection, protocols)
+  const mistakes = selection.areTests === true ? labs.flatMap(describeMistakes) : []
+  if (mistakes.length > 0) throw new UsageError([...new Set(mistakes)].join('\n'))
   const builtIn = selection.mode === undefined ? undefined : labs.find((lab) => !lab.protocols?.some(({ source }) => source !== undefined))
   if (builtIn !== undefined)
     throw new UsageError(`--mode replaces a lab's protocol file, but ${builtIn.file} has no protocol file. Leave out --mode`)
@@ -81,6 +84,18 @@ export async function loadLabs(selection: LabSelection): Promise<readonly LabSou
       `no lab here can use --${unused.name}: this option works only together with --app, in a mode with real servers such as etcd`,
     )
   return labs
+}
+
+function describeMistakes(source: LabSource): readonly string[] {
+  return source.lab.runs
+    .flatMap((labRun) => mistakesOf(labRun, modeOf(source, labRun)))
+    .map((mistake) => describeLabProblem({ ...mistake, file: source.file }))
+}
+
+export function modeOf(source: LabSource, labRun: LabRun): Mode {
+  const mode = source.protocols?.find(({ name }) => name === labRun.mode) ?? findMode(labRun.mode)
+  if (mode === null) throw new UsageError(`${source.file}: there is no mode ${labRun.mode}`)
+  return mode
 }
 
 /** A lab may be valid only in the command line's configurations, as `kill n7` is with `--nodes 7`. */
@@ -141,12 +156,12 @@ export async function bundledModesOf(selection: LabSelection): Promise<readonly 
 
 /** Reads labs of the core modes and of `protocols`, and loads nothing. Throws a UsageError with one `file:line:` message per problem. */
 export function readLabs(selection: LabSelection, protocols: readonly Mode[] = []): readonly LabSource[] {
-  const warnings: LabWarning[] = []
-  const files = selection.paths.flatMap((path) => readLabFilesAt(path, selection, (warning) => warnings.push(warning)))
+  const omissions: Omission[] = []
+  const files = selection.paths.flatMap((path) => readLabFilesAt(path, selection, (omission) => omissions.push(omission)))
   return selectLabs(
     files.map((read) => ({ ...read, protocols, parsed: parseLab(read.text, read.file, withModes(labContext, protocols)) })),
     selection,
-    warnings,
+    omissions,
   )
 }
 
@@ -154,8 +169,7 @@ interface ParsedFile extends LabFile, Pick<LabSource, 'protocols'> {
   readonly parsed: LabParseResult
 }
 
-function selectLabs(files: readonly ParsedFile[], selection: LabSelection, ofFiles: readonly LabWarning[]): readonly LabSource[] {
-  const noteOf: Warn = (warning) => selection.note?.(locatedMessage(warning))
+function selectLabs(files: readonly ParsedFile[], selection: LabSelection, ofFiles: readonly Omission[]): readonly LabSource[] {
   const problems: string[] = []
   const sources: LabSource[] = []
   const messages = new Set<string>()
@@ -173,23 +187,21 @@ function selectLabs(files: readonly ParsedFile[], selection: LabSelection, ofFil
     else problems.push(...parsed.problems.filter(isNew).map(describeLabProblem))
   }
   const chosen = sources.filter(({ lab }) => selection.tags.length === 0 || lab.tags.some((tag) => selection.tags.includes(tag)))
-  if (problems.length === 0 && chosen.length === 0 && selection.mayBeEmpty !== true)
-    problems.push(emptySelectionMessage(selection, sources))
-  if (problems.length > 0) {
-    for (const warning of ofFiles) noteOf(warning)
-    throw new UsageError(problems.join('\n'))
-  }
-  const { warn = noteOf } = selection
-  for (const warning of [...ofFiles, ...unknownTags(selection.tags, sources)]) warn(warning)
-  const labs = chosen.map((source) => ({ ...source, warnings: skippedBlocks(source) }))
-  if (selection.warn === undefined) for (const warning of labs.flatMap(({ warnings }) => warnings)) noteOf(warning)
-  return labs
+  const isEmpty = problems.length === 0 && chosen.length === 0 && selection.mayBeEmpty !== true
+  if (isEmpty) problems.push(emptySelectionMessage(selection, sources))
+  // A lab that does not parse may have the tag.
+  const ofLabs = problems.length > 0 ? [] : [...unknownTags(selection.tags, sources), ...chosen.flatMap(skippedBlocks)]
+  const omissions = [...ofFiles.filter(({ file }) => file === undefined || selectsFile(selection, file)), ...ofLabs].map(locatedMessage)
+  if (selection.areTests === true) problems.unshift(...omissions)
+  else for (const omission of omissions) selection.note?.(omission)
+  if (problems.length > 0) throw new UsageError(problems.join('\n'))
+  return chosen
 }
 
-function unknownTags(tags: readonly string[], sources: readonly LabSource[]): readonly LabWarning[] {
+function unknownTags(tags: readonly string[], sources: readonly LabSource[]): readonly Omission[] {
   const unknown = [...new Set(tags)].filter((tag) => !sources.some(({ lab }) => lab.tags.includes(tag)))
   const wanted = tags.map((tag) => tag.toLowerCase())
-  const misspelt = sources.flatMap(({ file, lab }): LabWarning[] => {
+  const misspelt = sources.flatMap(({ file, lab }): Omission[] => {
     const near = lab.tags.find((tag) =>
       tag
         .toLowerCase()
@@ -197,19 +209,19 @@ function unknownTags(tags: readonly string[], sources: readonly LabSource[]): re
         .some((word) => wanted.includes(word)),
     )
     if (near === undefined || lab.tags.some((tag) => tags.includes(tag))) return []
-    return [{ code: 'unknown-tag', file, message: `this lab is not selected: its tag "${near}" differs in case, or lacks a comma` }]
+    return [{ file, message: `this lab is not selected: its tag "${near}" differs in case, or lacks a comma` }]
   })
-  return [...unknown.map((tag): LabWarning => ({ code: 'unknown-tag', message: unknownTagMessage([tag], sources) })), ...misspelt]
+  return [...unknown.map((tag) => ({ message: unknownTagMessage([tag], sources) })), ...misspelt]
 }
 
-function skippedBlocks({ file, text, lab, protocols = [] }: LabSource): readonly LabWarning[] {
+function skippedBlocks({ file, text, lab, protocols = [] }: LabSource): readonly Omission[] {
   const ownModes = [...protocols, ...labContext.modes].filter(({ name }) => lab.runs.some(({ mode }) => mode === name))
   const isCommand = (line: string): boolean =>
     ownModes.some((mode) => {
       const parsed = parseLine(line, { ...labContext, mode })
       return parsed.ok && parsed.command.name !== 'nothing'
     })
-  return findSkippedBlocks(text, isCommand).map(({ line, why }) => ({ code: 'skipped-file', message: why, file, line }))
+  return findSkippedBlocks(text, isCommand).map(({ line, why }) => ({ message: why, file, line }))
 }
 
 function emptySelectionMessage({ paths, tags }: LabSelection, sources: readonly LabSource[]): string {
@@ -227,23 +239,22 @@ interface LabFile extends TextFile {
   readonly file: string
 }
 
-function readLabFilesAt(named: string, { stdin }: LabSelection, warn: Warn): readonly LabFile[] {
+function readLabFilesAt(named: string, { stdin }: LabSelection, omit: OnOmission): readonly LabFile[] {
   if (named === '-') return [{ file: '-', text: stdin ?? '', foreign: false }]
   // An empty path usually comes from an unset shell variable, and would otherwise select every bundled lab.
   if (named === '') throw new UsageError('a path is empty; name a lab file or folder')
   const path = resolveLabPath(named)
   if (replacesMissingFile(named))
-    warn({
-      code: 'skipped-file',
-      message: `there is no file ${named}, so the bundled lab of that name is selected. Correct the path, or leave out ".md" for the bundled lab`,
+    omit({
+      message: `there is no file ${named}, only a bundled lab of that name. Correct the path, or leave out ".md" for the bundled lab`,
     })
   try {
     if (!statSync(path).isDirectory()) return labFileAt(path, 'refuse')
     accessSync(path, constants.R_OK)
     for (const other of findMarkdownFiles(path, (file) => !isMarkdown(file)))
-      if (pathKindOf(other) === 'file') warnOfSkipped(other, findMisnamedLab(other), warn)
-    if (readdirSync(path).length === 0) warn({ code: 'skipped-file', message: `the folder ${displayPath(path)} is empty` })
-    return findMarkdownFiles(path).flatMap((file) => labInFolder(file, warn))
+      if (pathKindOf(other) === 'file') reportSkipped(other, findMisnamedLab(other), omit)
+    if (readdirSync(path).length === 0) omit({ file: displayPath(path), message: 'this folder is empty' })
+    return findMarkdownFiles(path).flatMap((file) => labInFolder(file, omit))
   } catch (error) {
     if (error instanceof UsageError) throw error
     const { code } = error as NodeJS.ErrnoException
@@ -265,22 +276,20 @@ function labFileAt(path: string, binary: 'skip' | 'refuse'): readonly LabFile[] 
   }
 }
 
-/** Reads a Markdown file found in a folder. Skips it if it is not a lab, with a warning if it may have been meant as one. */
-function labInFolder(path: string, warn: Warn): readonly LabFile[] {
+/** Reads a Markdown file found in a folder. Skips it if it is not a lab, and reports that if it may have been meant as one. */
+function labInFolder(path: string, omit: OnOmission): readonly LabFile[] {
   if (pathKindOf(path) !== 'file') {
-    warn({ code: 'skipped-file', message: `${displayPath(path)} is skipped: it is not a readable file or folder` })
+    omit({ file: displayPath(path), message: 'this is not a readable file or folder' })
     return []
   }
   const [read] = labFileAt(path, 'skip')
   if (read === undefined) return []
   if (isLabText(read.text)) return [read]
-  const skipped = findLabWithoutMode(read.text)
-  // A strict lab must not drop out of a run that is not strict. The parser reports what is wrong with it.
-  if (skipped !== null && asksForStrict(read.text)) return [read]
-  warnOfSkipped(path, skipped, warn)
+  reportSkipped(path, findLabWithoutMode(read.text), omit)
   return []
 }
 
-function warnOfSkipped(path: string, skipped: SkippedLab | null, warn: Warn): void {
-  if (skipped !== null) warn({ code: 'skipped-file', message: skipped.why, file: displayPath(path), line: skipped.line })
+function reportSkipped(path: string, skipped: SkippedLab | null, omit: OnOmission): void {
+  if (skipped !== null)
+    omit({ message: `${skipped.why}. To leave the file out, use --exclude`, file: displayPath(path), line: skipped.line })
 }

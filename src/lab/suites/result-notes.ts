@@ -1,6 +1,5 @@
 /** The notes of a lab's result: those of its commands, and those that only the whole run can give. */
 
-import { INVARIANTS_CHECK } from '../../protocol/mode-checks.ts'
 import { failedCommand } from '../../report/formats/reporter-phrases.ts'
 import type { CaseResult, CheckResult } from '../../report/result.ts'
 import type { LabNote } from '../../report/warning.ts'
@@ -16,21 +15,6 @@ const MAX_QUOTED_CHARACTERS = 400
 
 export function notesOfResult(session: SessionNotes, cases: readonly CaseResult[], checks: readonly CheckResult[]): readonly LabNote[] {
   return [...session.notes, ...addedWaitsNote(session, cases, checks)]
-}
-
-/**
- * Names the rules that broke on this cluster, unless a check has reported the violation or the lab expects one. Call it after the cluster's
- * last check.
- */
-export function noteBrokenRules({ checked, sceneTracker, options }: Run, { brokenRules, notes, expectsViolation }: Session): void {
-  if (expectsViolation || options.isChallenge) return
-  const violated = [...checked].flatMap(([name, { verdict }]) => (verdict.verdict === 'invalid' ? name : []))
-  for (const [rule, why] of brokenRules) {
-    // The other rules are checks of the history.
-    const isInvariant = sceneTracker.modeInvariants.some(({ name }) => name === rule)
-    const isReported = violated.some((name) => (name === INVARIANTS_CHECK) === isInvariant)
-    if (!isReported) notes.unshift({ code: 'rule-broken', message: `the rule "${rule}" was broken, but no check asked for it: ${why}` })
-  }
 }
 
 /** Notes what a reader of the programs' logs must know: that they may have secrets, or have alarming lines. */

@@ -2,7 +2,6 @@
 
 import { resolve } from 'node:path'
 import { credentialsOfRun } from '../../drivers/run-credentials.ts'
-import { findMode } from '../../modes/core-modes.ts'
 import { loadMode } from '../../modes/load-mode.ts'
 import type { LoadedSchedule } from '../../modes/load-schedule.ts'
 import { whyNotSimulated } from '../../protocol/machine-mode.ts'
@@ -10,7 +9,6 @@ import type { Mode } from '../../protocol/mode.ts'
 import { emptyRun } from '../../report/empty-run.ts'
 import { exitOfSuite } from '../../report/exit-codes.ts'
 import type { RunEvent, RunResult, SuiteResult } from '../../report/result.ts'
-import type { LabWarning } from '../../report/warning.ts'
 import { type CiSlice, ciSliceOf } from '../../util/ci-slice.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { exit } from '../../util/exit-code-table.ts'
@@ -18,7 +16,6 @@ import { LinkedAbortSignal } from '../../util/io/linked-abort-signal.ts'
 import { Refusal } from '../commands/command-outcome.ts'
 import type { Course, LabFileRequest } from '../injected-services.ts'
 import { type RecordedAnswer, updateAnswers } from '../language/answers/answer-update.ts'
-import type { LabRun } from '../language/lab-file/lab-file-types.ts'
 import { labComputer } from '../run/host/lab-computer.ts'
 import { earlierSettings, optionsFromSettings, strictSettings } from '../run/options-from-settings.ts'
 import { markAsLatest, releaseRunFolder, removeRunFolder } from '../run/recording/run-folder.ts'
@@ -28,7 +25,7 @@ import { resolveLabPath } from './bundled-labs.ts'
 import { editTextFile } from './encoding-aware-file.ts'
 import { failuresOf, isSameTest, type SeededTest, writeFailedTests } from './failed-tests.ts'
 import { labFolderOf } from './lab-folder.ts'
-import { type LabSelection, type LabSource, loadLabs } from './lab-loader.ts'
+import { type LabSelection, type LabSource, loadLabs, modeOf } from './lab-loader.ts'
 import type { LabInMode, LabTask, LabTaskOptions, LabTaskOutcome, PortableLabTask } from './lab-task.ts'
 import { pathKindOf } from './markdown-files.ts'
 import { writeSuiteResult } from './result-files.ts'
@@ -81,13 +78,8 @@ type TaskOutcome = LabTaskOutcome & { readonly masked: SuiteResult }
 export async function runLabs(given: RunLabsRequest, report: (event: RunEvent) => void, signal: AbortSignal): Promise<RunResult> {
   const begun = emptyRun(given)
   const startedMs = performance.now()
-  const warnings: LabWarning[] = []
-  const warn = (warning: LabWarning): void => {
-    warnings.push(warning)
-    given.warn?.(warning)
-  }
-  const selection = { ...given, warn }
-  const { labs, schedules } = given.labsOnly === true ? { labs: await loadLabs(selection), schedules: [] } : await loadTests(selection)
+  const { labs, schedules } =
+    given.labsOnly === true ? { labs: await loadLabs({ ...given, areTests: true }), schedules: [] } : await loadTests(given)
   const tests = ciSliceOf([...labs, ...schedules], given.shard)
   const sources = tests.filter((test) => 'lab' in test)
   const { within = [] } = given
@@ -104,7 +96,7 @@ export async function runLabs(given: RunLabsRequest, report: (event: RunEvent) =
   const { unmasked, ...results } = await runTasks(allTasks(tests, request), request, report, signal)
   const unrecorded = recordFailures(tests, unmasked, request)
   if (unrecorded !== null) request.note?.(unrecorded)
-  return { ...begun, ...results, ...(warnings.length > 0 && { warnings }), ms: performance.now() - startedMs }
+  return { ...begun, ...results, ms: performance.now() - startedMs }
 }
 
 /** A lab that was found in a folder is skipped instead, and so is one of a lab's modes if another can run. */
@@ -161,7 +153,7 @@ async function runTasks(
         continue
       }
       const task = tasks.next().value
-      // Further rounds would only repeat the skips of the first.
+      // Further rounds would only repeat the skips and the missing programs of the first.
       if (task === undefined || (task.round > 1 && !hasRun && !suites.includes(undefined))) return
       const index = suites.push(undefined) - 1
       const isPrerequisite = 'source' in task && task.source.lab.prerequisite === true
@@ -171,7 +163,7 @@ async function runTasks(
       if (isPrerequisite) prerequisite = running
       const outcome = await running
       if (isPrerequisite) prerequisite = null
-      hasRun ||= outcome.result.skipped === undefined
+      hasRun ||= outcome.result.skipped === undefined && outcome.result.lacksProgram !== true
       started.push({ result: outcome.result, turn })
       turn.inTurn(() => {
         unwritten.push(...outcome.unkept)
@@ -289,7 +281,6 @@ function runHere(
     strict: request.strict,
     appFlags: request.appFlags,
     afterFailure: 'stop',
-    skipsMissingProgram: process.env.SPLITBRAIN_REQUIRE_SERVERS !== '1',
     signal,
     onBlock: (result) => report({ type: 'case-end', mode: labRun.mode, result }),
     ...(request.areRounds === true && { endsAtCrash: true, onProgress: (progress) => report({ type: 'progress', progress }) }),
@@ -366,12 +357,6 @@ export function runOptionsForLab(
   } catch (error) {
     throw error instanceof UsageError ? new UsageError(`${source.file}: ${error.message}`) : error
   }
-}
-
-function modeOf(source: LabSource, labRun: LabRun): Mode {
-  const mode = source.protocols?.find(({ name }) => name === labRun.mode) ?? findMode(labRun.mode)
-  if (mode === null) throw new UsageError(`${source.file}: there is no mode ${labRun.mode}`)
-  return mode
 }
 
 function takesBin({ settings }: Mode): boolean {

@@ -1,12 +1,14 @@
 /** Runs one lab in one mode: opens a fresh cluster, runs the blocks in order, then the final checks. */
 
+import { exitOfSuite } from '../../report/exit-codes.ts'
 import type { CaseResult, CheckResult, EarlyEnd, HealthSpan, LabProgress, SuiteResult } from '../../report/result.ts'
 import { messageOf } from '../../util/error-message.ts'
+import { exit } from '../../util/exit-code-table.ts'
 import { EnvironmentFailure, ProgramNotInstalled } from '../../util/io/environment-errors.ts'
 import { RunClock } from '../../util/io/run-clock.ts'
 import { verifiedClusters, verifyChallenge } from '../challenge/verify-challenge.ts'
 import { waitUntilReady } from '../cluster-readiness.ts'
-import type { CommandScope } from '../commands/command-context.ts'
+import { Refusal } from '../commands/command-outcome.ts'
 import { collectEvidence, type Evidence, lastStateOf } from '../diagnosis/evidence.ts'
 import { shortfallField } from '../exercised/load-shortfall.ts'
 import { outOfScopeOf } from '../expect/checks/check-runner.ts'
@@ -19,18 +21,19 @@ import type { RunOptions } from '../run/run-options.ts'
 import { BlockRunner, type BlockRunnerOptions, emitBlockStatus, failBlockWithError } from './block-runner.ts'
 import { type AnswerRule, BlockState } from './block-state.ts'
 import { closingLinesOf } from './closing-steps.ts'
-import { configurationChangesOf } from './configuration-changes.ts'
+import { awaitScheduledCommands, checkBeforeReset, judgeUnderFaults, unreportedViolations } from './cluster-end.ts'
+import { requestOverridesOf } from './configuration-changes.ts'
 import { CrashEnd, violationsBeforeCrash } from './crash-end.ts'
 import { acceptValid, untilNextReset } from './early-end.ts'
 import { runFinalChecks } from './final-checks.ts'
 import { judgeWholeHistory } from './history-verdicts.ts'
 import { IncidentCollector } from './incident-collector.ts'
+import { NOTHING_JUDGED } from './judged-results.ts'
 import { LabForecast } from './lab-forecast.ts'
 import type { LabSource } from './lab-loader.ts'
 import { requestSummaryOf } from './request-summary.ts'
-import { judgeBeforeReset } from './reset-checks.ts'
 import { writeLabText } from './result-files.ts'
-import { noteBrokenRules, noteLogs } from './result-notes.ts'
+import { noteLogs } from './result-notes.ts'
 import { type ServerResult, serverResultOf } from './server-result.ts'
 import {
   type ApplicationResult,
@@ -57,8 +60,6 @@ export interface SuiteOptions extends Pick<BlockRunnerOptions, 'onCommand'> {
    */
   readonly afterFailure: 'stop' | 'next'
   readonly signal: AbortSignal
-  /** Whether a server's program that is not installed skips the lab. Otherwise it is a failure of the environment. */
-  readonly skipsMissingProgram?: boolean
   /** Called once the cluster is ready, before the first block. Returns why the cluster is unsuitable, or null. */
   readonly unfit?: (lab: Lab) => string | null
   /** Whether the lab ends soon after a real server has crashed by itself, or logged a fatal line. */
@@ -88,6 +89,7 @@ export async function runSuite(options: SuiteOptions): Promise<SuiteOutcome> {
 }
 
 const INTERRUPTION_LABELS = { 'time-limit': 'the time limit', interrupted: 'ctrl-C' } as const
+const RESET_LABEL = 'a check that did not pass'
 const CRASH_LABEL = "a server's failure"
 
 class SuiteRunner {
@@ -102,7 +104,10 @@ class SuiteRunner {
   readonly #crashEnd = new CrashEnd(() => this.#endAtCrash())
   #cut: EarlyEnd = 'none'
   #hasEndedAtCrash = false
-  #skipped: string | null = null
+  #hasEndedAtReset = false
+  #lacksProgram = false
+  /** The checks before a `reset` that did not pass, and all those of a `reset` at which the lab ended. */
+  readonly #checksBeforeResets: CheckResult[] = []
   #limit: NodeJS.Timeout | undefined
   #readyNs: number | null = null
   /** The run folder to which the lab's text was last written. */
@@ -174,10 +179,8 @@ class SuiteRunner {
       return await Lab.open(this.#options.run, undefined, this.#options.signal)
     } catch (error) {
       if (this.#options.signal.aborted) return null
-      if (error instanceof ProgramNotInstalled && this.#options.skipsMissingProgram === true) {
-        this.#skipped = error.message
-        this.#blocks[0]?.skip(error.message)
-      } else this.#blocks[0]?.fail('environment', messageOf(error))
+      this.#lacksProgram = error instanceof ProgramNotInstalled
+      this.#blocks[0]?.fail('environment', messageOf(error))
       return null
     }
   }
@@ -186,11 +189,8 @@ class SuiteRunner {
     let checks: readonly CheckResult[] = []
     let healthTimeline: readonly HealthSpan[] = []
     this.#incidents.subscribe(lab)
-    lab.beforeReset = async (scope) => {
-      if (this.#options.source.lab.checks) await this.#judgeBeforeReset(scope)
-      noteBrokenRules(scope.run, scope.session)
-      noteLogs(scope.run, scope.session)
-    }
+    lab.session.isTest = this.#options.labRun.challenge === undefined
+    lab.beforeReset = (line) => this.#checkBeforeReset(lab, line)
     try {
       await waitUntilReady(lab, this.#stopping.signal)
       this.#readyNs = this.#clock.nowNs()
@@ -200,10 +200,12 @@ class SuiteRunner {
       lab.session.markNs = startNs
       await this.#runBlocks(lab)
       await this.#crashEnd.whenDue()
+      if (this.#hasEndedAtReset) await lab.ready()
+      if (this.#shouldContinue) await awaitScheduledCommands(lab, this.#stopping.signal, { ofRepeatedOnly: false })
       const lastState = lab.resetting ? null : await lastStateOf(lab.run)
       // In a lab that ended early, background work had no chance to succeed.
-      if (!this.#shouldContinue)
-        for (const awaited of [lab.session.background, lab.session.unusedNames, lab.run.faultWatch]) awaited.clear()
+      const { background, unusedNames, assumedClaims } = lab.session
+      if (!this.#shouldContinue) for (const awaited of [background, unusedNames, assumedClaims, lab.run.faultWatch]) awaited.clear()
       // The time limit covers only the blocks; the final checks have their own timeouts.
       clearTimeout(this.#limit)
       await this.#storeLabText(lab)
@@ -214,12 +216,10 @@ class SuiteRunner {
       const { signal, source, labRun } = this.#options
       if (labRun.configuration !== undefined) this.#measureConfiguration(lab)
       this.#comparison = { ...this.#comparison, ...shortfallField(lab.run) }
-      if (this.#shouldContinue) warnOfOpenTransactions(lab)
-      // The recovery of the final checks would end a violation that `always … within` is still timing.
-      if (this.#shouldContinue && !lab.resetting) await lab.always.catchUp({ patient: true })
+      if (this.#shouldContinue && !lab.resetting) await judgeUnderFaults(lab, signal)
       if (!lab.resetting && !signal.aborted) {
         const finalChecks = await this.#runFinalChecks(lab)
-        if (!signal.aborted) checks = finalChecks
+        if (!signal.aborted) checks = [...finalChecks, ...(await unreportedViolations(lab, labRun, finalChecks))]
         // Not every final check has an event.
         if (checks.some(({ verdict }) => verdict === 'invalid')) lab.run.keepSettingsForShrinking()
         if (source.lab.checks) this.#outOfScope.push(...outOfScopeOf(lab.run))
@@ -235,7 +235,7 @@ class SuiteRunner {
     this.#servers = serverResultOf(lab.run)
     lab.run.holdsFolder = true
     await this.#tolerateWriteError(() => lab.close()).catch((error: unknown) => failBlockWithError(this.#blocks.at(-1), error))
-    return { checks, healthTimeline }
+    return { checks: [...this.#checksBeforeResets, ...checks], healthTimeline }
   }
 
   async #runBlocks(lab: Lab): Promise<void> {
@@ -255,6 +255,7 @@ class SuiteRunner {
   async #runFinalChecks(lab: Lab): Promise<readonly CheckResult[]> {
     const { source, labRun, signal } = this.#options
     this.#options.onProgress?.(this.#forecast.begin(null, performance.now()))
+    if (this.#hasEndedAtReset) return [...this.#checksBeforeResets.splice(0), ...(await runFinalChecks(lab, false, labRun, signal))]
     if (this.#hasEndedAtCrash) return violationsBeforeCrash(lab, labRun.addedChecks ?? [], signal)
     const hasFailed = this.#blocks.some(({ status }) => status === 'failed')
     if (this.#shouldContinue || hasFailed) return runFinalChecks(lab, source.lab.checks, labRun, signal)
@@ -262,9 +263,8 @@ class SuiteRunner {
     return (await runFinalChecks(lab, source.lab.checks, reached, signal)).map(acceptValid)
   }
 
-  #measureConfiguration({ run, session }: Lab): void {
-    const { changes, warnings } = configurationChangesOf(this.#options.labRun, this.#options.run, run)
-    for (const warning of warnings) session.warn(warning)
+  #measureConfiguration({ run }: Lab): void {
+    const changes = requestOverridesOf(this.#options.labRun, this.#options.run)
     this.#comparison = { requests: requestSummaryOf(run), ...(changes.length > 0 && { configurationChanges: changes }) }
   }
 
@@ -274,15 +274,30 @@ class SuiteRunner {
     this.#comparison = { ...this.#comparison, historyVerdicts: await judgeWholeHistory(run, { finalChecks, addsLinearizable, signal }) }
   }
 
-  async #judgeBeforeReset(scope: CommandScope): Promise<void> {
+  /** Makes the checks that the lab's end would make. If one does not pass, the lab ends on this cluster, whose folder has the evidence. */
+  async #checkBeforeReset(lab: Lab, line: number | undefined): Promise<void> {
+    if (!lab.session.isTest) return
+    await awaitScheduledCommands(lab, this.#stopping.signal, { ofRepeatedOnly: false })
     const startMs = performance.now()
     this.#resetCheckStartMs = startMs
-    try {
-      this.#outOfScope.push(...(await judgeBeforeReset({ ...scope, signal: this.#stopping.signal })))
-    } finally {
+    const { source, labRun, afterFailure } = this.#options
+    const checks = await checkBeforeReset(lab, source.lab.checks, labRun, line, this.#stopping.signal).finally(() => {
       this.#resetCheckMs += performance.now() - startMs
       this.#resetCheckStartMs = null
+    })
+    if (this.#stopping.signal.aborted) return
+    const failed = checks.filter(({ passed }) => !passed)
+    if (failed.length > 0 && afterFailure === 'stop') {
+      this.#checksBeforeResets.push(...checks)
+      this.#hasEndedAtReset = true
+      this.#stopping.abort()
+      throw new Refusal('the checks before the reset did not pass')
     }
+    this.#checksBeforeResets.push(...failed)
+    this.#outOfScope.push(
+      ...checks.flatMap(({ name, notRuledOut }) => (notRuledOut === undefined ? [] : `${name} before a reset: ${notRuledOut}`)),
+    )
+    noteLogs(lab.run, lab.session)
   }
 
   /** Calls `write`. If writing to the run folder fails, the error is recorded but changes no verdict. */
@@ -317,6 +332,7 @@ class SuiteRunner {
 
   get #whyCut(): string | null {
     if (this.#cut !== 'none') return INTERRUPTION_LABELS[this.#cut]
+    if (this.#hasEndedAtReset) return RESET_LABEL
     return this.#hasEndedAtCrash ? CRASH_LABEL : null
   }
 
@@ -373,16 +389,9 @@ class SuiteRunner {
       earlier: lab?.earlier ?? [],
       ms,
     })
-    return this.#skipped === null ? result : { ...result, skipped: this.#skipped }
+    if (this.#lacksProgram) return { ...result, lacksProgram: true }
+    const hasJudged = lab?.session.hasJudged === true || this.#options.labRun.challenge !== undefined
+    if (hasJudged || exitOfSuite({ ...result, warnings: [] }) !== exit.passed) return result
+    return { ...result, warnings: [...(result.warnings ?? []), { ...NOTHING_JUDGED, file: result.file }] }
   }
-}
-
-/** The final checks abort such a transaction, so its writes are never judged. A commit that `stop=` holds is left open on purpose. */
-function warnOfOpenTransactions({ run, session }: Lab): void {
-  const clients = [...run.history.recorder.openTransactions].flatMap(([client, { heldAt }]) => (heldAt === null ? [client] : []))
-  if (clients.length > 0)
-    session.warn({
-      code: 'pending-operations',
-      message: `the lab ends inside a transaction of ${clients.join(' ')}. End it with "commit" or "abort"`,
-    })
 }

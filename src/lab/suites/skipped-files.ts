@@ -31,11 +31,6 @@ export function findLabWithoutMode(text: string): SkippedLab | null {
   return { line: front.line + misspelt, why: 'this file does not run: its front matter has no mode. Did you mean "mode:"?' }
 }
 
-/** Whether the front matter says `strict: true`, however broken the rest of it is. */
-export function asksForStrict(text: string): boolean {
-  return findFrontMatter(splitLines(text))?.lines.some((line) => /^strict\s*:\s*true\b/.test(line)) === true
-}
-
 /** Examines a file that is not named like Markdown. */
 export function findMisnamedLab(path: string): SkippedLab | null {
   if (SET_ASIDE.test(path)) return null

@@ -13,7 +13,7 @@ import { shellQuote } from '../../util/io/command-hint.ts'
 import { withDiagnoses } from '../diagnosis/diagnose.ts'
 import type { Evidence } from '../diagnosis/evidence.ts'
 import { actionWarnings } from '../exercised/chaos-coverage.ts'
-import { applicationWarnings, scriptWarnings } from '../exercised/script-warnings.ts'
+import { lateCommandNotes } from '../exercised/late-commands.ts'
 import { countCrashes, databaseOutages, tallyWrites } from '../expect/application-facts.ts'
 import { lossCausesOf } from '../expect/failover-losses.ts'
 import { countConflicts } from '../expect/history-queries.ts'
@@ -43,7 +43,6 @@ export interface SuiteResultInput {
   readonly witness: IncidentCollector
   readonly checks: readonly CheckResult[]
   readonly outOfScope?: readonly string[]
-  /** The session's warnings. Those of the blocks are added to them. */
   readonly warnings: readonly LabWarning[]
   readonly session?: SessionNotes | undefined
   /** Overrides `strict` of the lab's front matter. */
@@ -70,16 +69,10 @@ export function buildSuiteResult(input: SuiteResultInput): SuiteResult {
   const { source, labRun, run, round, blocks, witness, checks, verdicts, operations, healthTimeline, cut, folder, earlier = [], ms } = input
   const { outOfScope = [], application, exercised, appFlags = '', simulation = labComputer().simulation() } = input
   const { file, lab } = source
-  const warnings = warningsOfFile(file, [
-    ...(source.warnings ?? []),
-    ...scriptWarnings(labRun),
-    ...applicationWarnings(run.mode, run.settings),
-    ...input.warnings,
-    ...actionWarnings(exercised?.chaos),
-    ...blocks.flatMap((block) => block.warnings),
-  ])
+  const warnings = warningsOfFile(file, [...input.warnings, ...actionWarnings(exercised?.chaos)])
   const cases = blocks.map((block) => block.result(witness.stalls))
-  const notes = input.session === undefined ? [] : notesOfResult(input.session, cases, checks).map((note) => ({ ...note, file }))
+  const ofSession = input.session === undefined ? [] : notesOfResult(input.session, cases, checks)
+  const notes = [...blocks.flatMap(({ block }) => lateCommandNotes(block)), ...ofSession].map((note) => ({ ...note, file }))
   const unprepared = unpreparedReason(cases)
   const isAboutApplication = unprepared !== undefined && hasApp(labRun.settings)
   const isStrict = input.strict ?? lab.strict

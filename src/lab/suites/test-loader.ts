@@ -24,7 +24,7 @@ export async function loadTests(selection: LabSelection & { readonly shard?: CiS
   const files = tags.length > 0 ? [] : paths.flatMap((path) => (isScheduleFile(path) ? [path] : schedulesIn(path)))
   const filters = filterFlagsOf(selection)
   const mayBeEmpty = files.length > 0 || filters.length > 0
-  const labs = await loadLabs({ ...selection, paths: paths.filter((path) => !isScheduleFile(path)), mayBeEmpty })
+  const labs = await loadLabs({ ...selection, paths: paths.filter((path) => !isScheduleFile(path)), mayBeEmpty, areTests: true })
   const schedules: LoadedSchedule[] = []
   for (const file of files.map((path) => displayPath(resolve(path)))) {
     if (!selectsFile(selection, file)) continue

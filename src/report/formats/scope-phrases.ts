@@ -12,10 +12,10 @@ const MAX_NAMED_FAULTS = 3
 const MAX_NAMED_LINES = 5
 const NO_FAILOVER = 'none; no fault ended with a new leader, or with service that had returned'
 
-export const NO_VERDICT_WHEN_STRICT = 'a strict run gives no verdict if there is a warning'
+export const NO_VERDICT_WHEN_STRICT = 'a run with a warning has no verdict'
 
 /** Formats as `file:line: message`, which editors and terminals turn into a link. */
-export function locatedMessage({ file, line, message }: LabWarning | LabNote): string {
+export function locatedMessage({ file, line, message }: Omit<LabWarning, 'code'>): string {
   if (file === undefined) return message
   return `${file}${line === undefined ? '' : `:${line}`}: ${message}`
 }

@@ -7,7 +7,7 @@ import { groupBy } from '../../util/group-by.ts'
 import { commandHint } from '../../util/io/command-hint.ts'
 import { plural } from '../../util/plural.ts'
 import { caveatsOfSuite } from '../caveats.ts'
-import { countSuites, exitOfSuite, statusOfCheck, unexplainedIncidents } from '../exit-codes.ts'
+import { countSuites, exitOfRun, exitOfSuite, statusOfCheck, unexplainedIncidents } from '../exit-codes.ts'
 import { describeOutage } from '../outage.ts'
 import type { CaseResult, CaseStatus, CheckResult, RunEvent, RunResult, SuiteResult } from '../result.ts'
 import { runName } from '../run-name.ts'
@@ -241,7 +241,9 @@ export function formatVerdictTable(run: RunResult, isVerbose = false): readonly 
     ...failedTimingLines(run),
     ...notesOfRun(run, isVerbose).map(noteLine),
     ...warnings.map(warningLine),
-    ...(warnings.some(({ strict }) => strict) ? [`${STATUS_GLYPHS.unknown} ${NO_VERDICT_WHEN_STRICT}`] : []),
+    ...(warnings.some(({ strict }) => strict) && exitOfRun(run) === exit.unknown
+      ? [`${STATUS_GLYPHS.unknown} ${NO_VERDICT_WHEN_STRICT}`]
+      : []),
     ...unwritten,
     ...missing,
     ...Array.from(skipReasons, (why) => `${STATUS_GLYPHS.skipped} skipped: ${why}`),

@@ -205,6 +205,7 @@ export const isSavedResult = fields<SavedResult>({
   warnings: optional(list(isWarning)),
   notes: optional(list(isWarning)),
   strict: optional(boolean),
+  lacksProgram: optional(boolean),
   exercised: optional(exercised),
   simulated: optional(fields({ timing: number, hash: optional(text) })),
   canBeSimulated: optional(boolean),

@@ -63,7 +63,12 @@ export function hasNoRequest({ history }: Run): boolean {
   return history.events().length === 0
 }
 
-export function hasHttpWrites(history: EventColumns): boolean {
+/** Writes over HTTP are judged even if all of them failed, since they may have had an effect. */
+export function hasNoAcknowledgedRequest({ history }: Run): boolean {
+  return !hasAcknowledgedOperation(history.events()) && !hasHttpWrites(history.events())
+}
+
+function hasHttpWrites(history: EventColumns): boolean {
   return history.count('invoke', (at) => history.fAt(at) === WRITE) > 0
 }
 
@@ -71,6 +76,7 @@ export function hasHttpWrites(history: EventColumns): boolean {
 export function outOfScopeOf(run: Run): readonly string[] {
   const { mode, history } = run
   if (hasNoRequest(run)) return ['the history: the lab sent no request, so there is nothing to check']
+  if (hasNoAcknowledgedRequest(run)) return ['the history: no request was acknowledged, so there is nothing to check']
   return [
     ...describeOutOfScope(mode, history.events()),
     ...(mode.data?.http?.read?.hasId === true

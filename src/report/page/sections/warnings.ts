@@ -2,7 +2,6 @@
 import { locatedMessage, NO_VERDICT_WHEN_STRICT, noteLine } from '../../formats/scope-phrases.ts'
 import type { LabNote, LabWarning } from '../../warning.ts'
 import { EMPTY_HTML, type Html, html, MAX_LINE_CHARS, truncateText } from '../html.ts'
-import { statusBadge } from '../status-badge.ts'
 
 /** A bound on the page's size. The JSON result lists all warnings. */
 const MAX_WARNINGS = 200
@@ -19,8 +18,5 @@ ${warnings.length > MAX_WARNINGS ? html`<p class="note">Not shown: ${warnings.le
 }
 
 export function noteParagraphs(notes: readonly LabNote[]): readonly Html[] {
-  return notes.slice(0, MAX_WARNINGS).map((note) => {
-    const text = truncateText(noteLine(note), MAX_LINE_CHARS)
-    return html`<p>${note.code === 'rule-broken' ? statusBadge('open', text) : text}</p>\n`
-  })
+  return notes.slice(0, MAX_WARNINGS).map((note) => html`<p>${truncateText(noteLine(note), MAX_LINE_CHARS)}</p>\n`)
 }

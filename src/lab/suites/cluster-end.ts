@@ -1,0 +1,70 @@
+/** What a test does before and after the final checks of a cluster, at a `reset` as well as at the lab's end. */
+import { finalChecksOf, INVARIANTS_CHECK } from '../../protocol/mode-checks.ts'
+import type { CheckResult } from '../../report/result.ts'
+import { abortableDelay } from '../commands/command-context.ts'
+import { warnIfFaultUnjudged } from '../exercised/stale-evidence.ts'
+import { testAssumedClaims } from '../exercised/unconfirmed-health.ts'
+import type { Lab } from '../lab.ts'
+import type { LabRun } from '../language/lab-file/lab-file-types.ts'
+import { beforeLine } from './early-end.ts'
+import { checkCluster } from './final-checks.ts'
+import { takeLateFailures } from './judged-results.ts'
+
+const POLL_MS = 20
+
+/** Waits until each request or other command that `after`, `at` or `every` has scheduled has answered once. */
+export async function awaitScheduledCommands(
+  { run, session }: Lab,
+  signal: AbortSignal,
+  which: { readonly ofRepeatedOnly: boolean },
+): Promise<void> {
+  while (session.isTest && session.background.awaitsFirstAnswer(which) && run.clock.speed > 0 && !signal.aborted)
+    await abortableDelay(POLL_MS, signal)
+}
+
+/** Collects the evidence that the recovery of the final checks would destroy. */
+export async function judgeUnderFaults(lab: Lab, signal: AbortSignal): Promise<void> {
+  const { run, session } = lab
+  // The recovery would end a violation that `always … within` is still timing.
+  await lab.always.catchUp({ patient: true })
+  if (session.isTest) await testAssumedClaims({ run, session, signal, author: 'lab' }, { restartsNodes: true })
+}
+
+/** Makes the checks of the lab's end before the `reset` in `line`. The `always` rules go on, and are judged at the end. */
+export async function checkBeforeReset(
+  lab: Lab,
+  modeChecks: boolean,
+  labRun: LabRun,
+  line: number | undefined,
+  signal: AbortSignal,
+): Promise<readonly CheckResult[]> {
+  const { session } = lab
+  const { elections } = session
+  await judgeUnderFaults(lab, signal)
+  const checks = modeChecks ? await checkCluster(lab, beforeLine(labRun, line), signal) : []
+  // A count of elections goes on after the reset, and must not include those of the recovery.
+  session.elections = elections
+  if (signal.aborted) return []
+  warnIfFaultUnjudged(lab)
+  const place = line === undefined ? 'before a reset' : `before the reset in line ${line}`
+  const all = [...checks, ...(await unreportedViolations(lab, labRun, checks))]
+  return all.map((check) => (check.passed ? check : { ...check, why: `${place}: ${check.why}` }))
+}
+
+/** Returns the violations that the lab has proved on this cluster, and that none of the `checks` reports. */
+export async function unreportedViolations(
+  lab: Lab,
+  { excusesBug }: Pick<LabRun, 'excusesBug'>,
+  checks: readonly CheckResult[],
+): Promise<readonly CheckResult[]> {
+  const isReported = checks.some(({ name, passed, verdict }) => name === INVARIANTS_CHECK || (!passed && verdict === 'invalid'))
+  const isBroken = lab.run.sceneTracker.modeInvariants.some(({ holds }) => holds === false)
+  if (!isBroken || isReported || intendsBrokenRules(lab, excusesBug !== false)) return takeLateFailures(lab)
+  return [...takeLateFailures(lab), { name: INVARIANTS_CHECK, ...(await lab.check(INVARIANTS_CHECK)), passed: false }]
+}
+
+/** The mode's rules exist to keep its guarantees, so a lab that breaks one of those on purpose may break the rules too. */
+function intendsBrokenRules({ run: { mode, options }, session }: Lab, excusesBug: boolean): boolean {
+  if (options.isChallenge || (excusesBug && options.bug !== 'none')) return true
+  return [INVARIANTS_CHECK, ...finalChecksOf(mode)].some((name) => session.statedViolations.has(name))
+}

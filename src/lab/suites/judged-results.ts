@@ -1,0 +1,47 @@
+/** Decides whether a lab has judged anything. A pass needs a claim, an expected answer, a check or a rule. */
+import type { CheckResult } from '../../report/result.ts'
+import type { LabWarning } from '../../report/warning.ts'
+import type { Answer } from '../answer-types.ts'
+import type { Lab } from '../lab.ts'
+import { isAnyLines } from '../language/answers/expected-line.ts'
+import { innermostCommand, isClientCommand } from '../language/command-classification.ts'
+import { givesVerdict } from '../language/command-effect.ts'
+import type { LabBlock, LabStep } from '../language/lab-file/lab-file-types.ts'
+
+export const NOTHING_JUDGED: LabWarning = {
+  code: 'nothing-judged',
+  message: 'the lab judged nothing. Send a request that a check covers, write the answer that you expect below a command, or add "expect"',
+}
+
+/** Call when a command's answer was as the lab expects. `expect` records the claims that hold by itself. */
+export function noteJudgedAnswer({ run, session }: Lab, { role }: LabBlock, step: LabStep, answer: Answer): void {
+  // A student's solution must not excuse a violation that it causes.
+  const violated = role.kind === 'todo' ? [] : (answer.verdicts ?? []).filter(({ verdict }) => verdict === 'invalid')
+  for (const { name } of violated) session.statedViolations.add(name)
+  const isScheduled = step.command.name === 'after' || step.command.name === 'every'
+  if (isScheduled) return
+  // A check is as recent as its own evidence.
+  if (givesVerdict(innermostCommand(step.command)) && answer.status === 'ok') session.hasJudged = true
+  else if (isCompared(step, answer)) session.noteJudged(run.clock.nowNs())
+}
+
+/** A command without an expected line must succeed. That is the whole result of a program, and of a request that returns no value. */
+function isCompared({ command, expected }: LabStep, answer: Answer): boolean {
+  const inner = innermostCommand(command)
+  if (inner.name === 'exec' || inner.name === 'run') return true
+  if (expected.length === 0) return isClientCommand(inner) && answer.value === undefined
+  return expected.some((line) => !isAnyLines(line))
+}
+
+/** Returns the claims that were found false when no command was waiting for them, as results of checks. */
+export function takeLateFailures({ session }: Lab): readonly CheckResult[] {
+  return session.lateFailures.splice(0).map(({ text, line, why }) => ({
+    name: text,
+    verdict: 'invalid',
+    why: line === undefined ? why : `line ${line}: ${why}`,
+    witness: [],
+    operations: 0,
+    open: 0,
+    passed: false,
+  }))
+}
