@@ -14,7 +14,7 @@ import type { LabWarning } from '../../src/report/warning.ts'
 import { block, failedBlock, run, suite } from './result-fixtures.ts'
 
 const inLab: LabWarning = { code: 'fault-never-struck', message: 'never <struck>', file: 'labs/raft.md', line: 14 }
-const ofRun: LabWarning = { code: 'unknown-tag', message: 'no tag failovr' }
+const ofRun: LabWarning = { code: 'nothing-judged', message: 'no rule judged anything' }
 const warned = (more: Partial<SuiteResult> = {}): SuiteResult => suite({ warnings: [inLab], ...more })
 
 const pageOf = (result: RunResult): string =>

@@ -78,13 +78,23 @@ function whyHiddenFailure(step: LabStep, { answer, lines: [first = ''] }: Printe
   const command = innermostCommand(step.command)
   const isAssertion = givesVerdict(command) || command.name === 'run'
   if (answer.status === 'ok' || (!isAssertion && answer.status !== 'refused')) return null
-  const success = { answer: { status: 'ok' }, lines: formatAnswer({ status: 'ok', ms: 0 }, command.name) } as const
-  const asksForStatus = namesStatus(step, answer) && !matchAnswer(step.expected, success).ok
+  const [facts = ''] = expectedLinesOf({ answer, lines: [] })
+  const namesCode = alternativesOf(step.expected[0] ?? '').includes(facts)
+  const asksForStatus = namesCode || (namesStatus(step, answer) && !accepts(step, { status: 'ok' }))
   const worst = answer.verdicts?.filter(({ verdict }) => verdict === answer.verdicts?.[0]?.verdict) ?? []
   const asksForVerdict = worst.some(({ name, verdict }) => step.expected.some((line) => line.includes(`${name}: ${verdict}`)))
   if (asksForStatus || asksForVerdict) return null
-  const [facts] = expectedLinesOf({ answer, lines: [] })
   return `${rephraseForDisplay(first)}; a wildcard does not accept that. If the lab means it, write: ${facts}`
+}
+
+/** Whether the step is an `expect` whose expected line names both a pass and a failure, so that it judges nothing. */
+export function acceptsEitherOutcome(step: LabStep): boolean {
+  const namesFailure = alternativesOf(step.expected[0] ?? '').includes('fail expected')
+  return innermostCommand(step.command).name === 'expect' && namesFailure && accepts(step, { status: 'ok' })
+}
+
+function accepts({ command, expected }: LabStep, answer: PrintedAnswer['answer']): boolean {
+  return matchAnswer(expected, { answer, lines: formatAnswer({ ...answer, ms: 0 }, innermostCommand(command).name) }).ok
 }
 
 /** The values that the session's commands hold. Reports such as `peek` and `check` repeat them. */

@@ -7,6 +7,7 @@ import { isAnyLines } from '../language/answers/expected-line.ts'
 import { innermostCommand, isClientCommand } from '../language/command-classification.ts'
 import { givesVerdict } from '../language/command-effect.ts'
 import type { LabBlock, LabStep } from '../language/lab-file/lab-file-types.ts'
+import { acceptsEitherOutcome } from './answer-comparison.ts'
 
 export const NOTHING_JUDGED: LabWarning = {
   code: 'nothing-judged',
@@ -18,6 +19,10 @@ export function noteJudgedAnswer({ run, session }: Lab, { role }: LabBlock, step
   // A student's solution must not excuse a violation that it causes.
   const violated = role.kind === 'todo' ? [] : (answer.verdicts ?? []).filter(({ verdict }) => verdict === 'invalid')
   for (const { name } of violated) session.statedViolations.add(name)
+  if (acceptsEitherOutcome(step)) {
+    const message = `"${step.command.text}" judges nothing, because the line below it accepts both a pass and a failure. Remove that line`
+    session.warn({ code: 'nothing-judged', message, line: step.line })
+  }
   const isScheduled = step.command.name === 'after' || step.command.name === 'every'
   if (isScheduled) return
   // A check is as recent as its own evidence.

@@ -72,10 +72,9 @@ test.each([
   expect(suitesIn(out)).toMatchObject([{ status: 'passed', historyVerdicts: expect.arrayContaining([{ name: 'linearizable', verdict }]) }])
 })
 
-test('a strict lab that changes its configuration gets no verdict', async () => {
-  const { code, out } = await project({ 'a.md': dynamoLab('> set r=2', FREE) }).run('a.md --json -')
-  expect(code).toBe(4)
-  expect(suitesIn(out)).toMatchObject([{ configurationChanges: ['r=2'], warnings: [{ code: 'configuration-changed' }] }])
+test('a lab that changes its configuration is refused', async () => {
+  const { code, err } = await project({ 'a.md': dynamoLab('> set r=2', FREE) }).run('a.md')
+  expect([code, err]).toEqual([2, expect.stringMatching(/a\.md:\d+: .*r=2/)])
 })
 
 test('an outage counts by its time', { tags: 'deep' }, async () => {

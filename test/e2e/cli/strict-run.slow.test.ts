@@ -1,4 +1,4 @@
-/** A warning keeps the exit code of the built command, and takes away the verdict of a strict run. */
+/** A warning takes away the verdict of the built command, unless the run is not strict. */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
@@ -16,22 +16,27 @@ function project(files: Readonly<Record<string, string>>) {
   }
 }
 
-test('a skipped lab leaves each strict shard and their join without a verdict', async () => {
-  const { splitbrain, read } = project({ 'ok.md': labText('mode: raft'), 'typo.md': labText('mdoe: raft') })
-  for (const part of [1, 2]) expect((await splitbrain(`run . --strict --patience 5 --shard ${part}/2 --json ${part}.json`)).code).toBe(4)
+const LOST_FAULT = '```lab\n> after 600s kill n1\n```\n'
+
+test('a warning leaves its shard and the join without a verdict', async () => {
+  const { splitbrain, read } = project({ 'a.md': labText('mode: raft', LOST_FAULT), 'b.md': labText('mode: raft') })
+  const codes = []
+  for (const part of [1, 2]) codes.push((await splitbrain(`run . --simulated --shard ${part}/2 --json ${part}.json`)).code)
+  expect(codes).toEqual([4, 0])
   expect((await splitbrain('join 1.json 2.json --report all')).code).toBe(4)
-  expect(JSON.parse(read('all/result.json'))).toMatchObject({ exitCode: 4, warnings: [{ code: 'skipped-file', file: 'typo.md', line: 6 }] })
   expect(read('all/junit.xml')).toContain('<failure type="unknown"')
 })
 
 test.each([
-  ['mode: raft', 0],
-  ['mode: raft\nstrict: true', 4],
-])('a lab with %j that loses a block and a fault exits with %i', { tags: 'deep' }, async (front, code) => {
-  const { splitbrain, read } = project({ 'a.md': labText(front, '```\n> get a\n2\n```\n```lab\n> after 600s kill n1\n```\n') })
-  expect((await splitbrain('run a.md --patience 5 --report out')).code).toBe(code)
+  ['', '', 4],
+  ['', ' --no-strict', 0],
+  ['strict: false', '', 0],
+  ['strict: false', ' --strict', 4],
+])('a lab with %j and %j that loses a fault exits with %i', async (front, flag, code) => {
+  const { splitbrain, read } = project({ 'a.md': labText(`mode: raft\n${front}`, LOST_FAULT) })
+  expect((await splitbrain(`run a.md --simulated --report out${flag}`)).code).toBe(code)
   const { suites } = JSON.parse(read('out/result.json'))
-  expect(suites[0].warnings).toMatchObject([{ code: 'skipped-file' }, { code: 'fault-never-struck' }])
+  expect(suites[0].warnings).toMatchObject([{ code: 'fault-never-struck' }])
   expect(read(`out/${suites[0].page}`)).toMatch(/id="warnings".*fault-never-struck/s)
 })
 
@@ -45,7 +50,7 @@ test('the labs that "new" writes are strict', { tags: 'deep' }, async () => {
   expect((await splitbrain('run apps --check')).code).toBe(0)
 })
 
-test('a strict --check names a skipped lab in its exit code', async () => {
+test('--check refuses a file that looks like a lab, even with --no-strict', async () => {
   const { splitbrain } = project({ 'ok.md': labText('mode: raft'), 'typo.md': labText('mdoe: raft') })
-  expect([(await splitbrain('run . --check')).code, (await splitbrain('run . --check --strict')).code]).toEqual([0, 4])
+  expect((await splitbrain('run . --check --no-strict')).code).toBe(2)
 })

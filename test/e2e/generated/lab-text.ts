@@ -61,6 +61,9 @@ export function writeLab(name: string, plan: LabPlan): GeneratedLab {
   return { name, plan, text: `${text.join('\n')}\n\`\`\`\n`, lines: { ...NO_LINES, ...settled, claims } }
 }
 
+/** A wildcard accepts neither a failed claim nor a refusal, so these are named. */
+const ANY_ANSWER = 'ok * OR fail * OR unknown * OR fail expected OR unknown expected OR refused: *'
+
 const NO_LINES = { status: 0, puts: [], gets: [], sameKeyGets: [], balanced: [], opposites: [] }
 
 type Script = ReturnType<typeof scriptOf>
@@ -68,7 +71,7 @@ type Script = ReturnType<typeof scriptOf>
 /** `mustSucceed` and `attempt` return the line of their command. */
 function scriptOf(text: string[]) {
   const mustSucceed = (command: string): number => text.push(`> ${command}`)
-  const attempt = (command: string): number => text.push(`> ${command.replace(/ +/g, ' ')}`, '*') - 1
+  const attempt = (command: string): number => text.push(`> ${command.replace(/ +/g, ' ')}`, ANY_ANSWER) - 1
   const recover = (): void => {
     for (const command of ['recover', 'load stop', 'await all']) attempt(command)
     mustSucceed('expect healthy')

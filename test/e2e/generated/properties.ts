@@ -112,15 +112,15 @@ function opposites(run: LabRun): string[] {
   return contradictions.map(([line]) => `line ${line}: "${commandAt(run, line)?.command}" passed, and so did its opposite`)
 }
 
-/** A claim that held before a change, and is false long after it, fails at once or gets a warning that stops a strict lab. */
+/** A claim that held before a change, and is false long after it, fails at once or gets a warning. */
 function earlyClaim(run: LabRun): string[] {
   const { claims } = run.lab.lines
   if (claims === null || !becomesFalse(run)) return []
   const [early, late] = [claims.early, claims.late].map((line) => commandAt(run, line))
   if (!succeeded(early)) return []
   if (hasAwaitedHealth(run, early.command) || wasServedDuring(run, early)) return []
-  // The warning `hidden-failure` concerns only the `*` below the claim.
-  const isWarned = run.suite.warnings?.some(({ code, line }) => line === early.line && code !== 'hidden-failure')
+  // The warning `nothing-judged` concerns only the line below the claim.
+  const isWarned = run.suite.warnings?.some(({ code, line }) => line === early.line && code !== 'nothing-judged')
   return isWarned ? [] : [`line ${early.line} passed without a warning, but then came ${describe(late)}`]
 }
 

@@ -87,7 +87,8 @@ function tableRowAt(lines: readonly string[], at: number): string[] {
 
 async function runFolder(dir: string, folder: string, timing: number): Promise<{ out: string; suites: Suite[]; junit: Element }> {
   const [json, xml] = [join(dir, `${folder}.json`), join(dir, `${folder}.xml`)]
-  const flags = ['--simulated', '--timing', String(timing), '--json', json, '--junit', xml]
+  // Random faults often meet nothing, and the labs accept any answer, so most of them have warnings.
+  const flags = ['--no-strict', '--simulated', '--timing', String(timing), '--json', json, '--junit', xml]
   const { code, out, err } = await runBuilt(['run', `${folder}/`, ...flags], '', dir)
   if (![0, 1, 4].includes(code ?? -1)) throw new Error(`"run ${folder}/" ended with exit code ${code} in ${dir}:\n${err}\n${out}`)
   return { out, suites: JSON.parse(readFileSync(json, 'utf8')).suites, junit: parseXml(readFileSync(xml, 'utf8')) }

@@ -115,7 +115,7 @@ test('"healthy" waits for the load after a setting has changed', async () => {
 
 test.each([
   ['load start rate=20/s; wait 1s', 1, []],
-  ['buy', 0, ['unconfirmed-health']],
+  ['buy', 4, ['stale-evidence']],
 ])('without a probe, after "%s", an outage does not pass unseen', async (requests, code, warnings) => {
   const dir = freshFolder()
   const source = `import { protocol } from 'splitbrain/protocol'

@@ -2,8 +2,9 @@ import { expect, test } from 'vitest'
 import { parseLab } from '../../../src/lab/language/lab-file/lab-file-parser.ts'
 import { requireMode } from '../../../src/lab/language/setting-parser.ts'
 import { optionsFromSettings } from '../../../src/lab/run/options-from-settings.ts'
-import { configurationChangesOf } from '../../../src/lab/suites/configuration-changes.ts'
+import { requestOverridesOf } from '../../../src/lab/suites/configuration-changes.ts'
 import { labContext } from '../../../src/lab/suites/lab-loader.ts'
+import { mistakesOf } from '../../../src/lab/suites/lab-mistakes.ts'
 
 const modeOf = (name: string) => requireMode(labContext.modes, name, 1)
 
@@ -18,26 +19,17 @@ test("a configuration's preset outranks the lab's settings, but not its own", ()
 })
 
 test.each([
-  ['r=3', 'set r=1', ['r=1'], [7]],
-  ['r=3', 'after 1s set r=1', ['r=1'], [7]],
+  ['r=3', 'set r=1', [], [7]],
+  ['r=3', 'after 1s set r=1', [], [7]],
   ['r=3', 'set r=3', [], []],
   ['r=3', 'set w=1', [], []],
-  ['preset=available', 'set w=3', ['w=3'], [7]],
+  ['preset=available', 'set w=3', [], [7]],
+  ['dynamo', 'reset mode=raft', [], [7]],
+  ['dynamo', 'reset mode=dynamo', [], []],
   ['r=3', 'get a r=1', ['r=1'], []],
   ['r=3', 'put a 1 w=3', [], []],
-])('the configuration %s after "%s"', (configuration, command, changes, lines) => {
+])('the configuration %s and "%s"', (configuration, command, overrides, refusedLines) => {
   const labRun = labRunOf(configuration, command)
-  const options = optionsFromSettings(modeOf('dynamo'), labRun.given)
-  const changed = [...command.matchAll(/set (\w+)=(\w+)/g)].map(([, name = '', value = '']) => ({ name, value }))
-  const found = configurationChangesOf(labRun, options, { options, changed })
-  expect([found.changes, found.warnings.map(({ line }) => line)]).toEqual([changes, lines])
-})
-
-test('a reset to another mode is a change', () => {
-  const labRun = labRunOf('dynamo', 'reset mode=raft')
-  const last = { options: optionsFromSettings(modeOf('raft'), []), changed: [] }
-  expect(configurationChangesOf(labRun, optionsFromSettings(modeOf('dynamo'), []), last)).toMatchObject({
-    changes: ['mode=raft'],
-    warnings: [{ code: 'configuration-changed', line: 7 }],
-  })
+  expect(requestOverridesOf(labRun, optionsFromSettings(modeOf('dynamo'), labRun.given))).toEqual(overrides)
+  expect(mistakesOf(labRun, modeOf('dynamo')).map(({ line }) => line)).toEqual(refusedLines)
 })

@@ -33,8 +33,8 @@ describe.runIf(process.platform === 'linux')("a service's queue", () => {
   })
 
   test('is drained before a reset', async () => {
-    const { suite } = await runQueueLab('dropped-job', ...HIDDEN_LOSS, '> reset', '*', '> push mail next timeout=20s')
-    expect(suite.warnings?.map(({ code }) => code)).toContain('violation-before-reset')
+    const result = await runQueueLab('dropped-job', ...HIDDEN_LOSS, '> reset', '*', '> push mail next timeout=20s')
+    expect(result).toMatchObject({ code: 1, check: { verdict: 'invalid' } })
   })
 
   test('is drained by a last line that cannot decide without it', async () => {

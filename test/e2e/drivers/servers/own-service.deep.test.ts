@@ -104,10 +104,10 @@ settled: { run: [touch, "settled-{name}"] }
     expect(err).toContain('no such flag')
   })
 
-  it('skips a lab whose program is not installed', async () => {
+  it('gives no pass to a lab whose program is not installed', async () => {
     const dir = folderWith('ports: { client: 17001 }\nstart: [no-such-server]')
     writeFileSync(join(dir, 'lab.md'), '---\nmode: ./mine.yaml\n---\n```lab\n> kill n1\n```\n')
-    const { out } = await runBuilt(['run', 'lab.md'], '', dir, { ...process.env, SPLITBRAIN_REQUIRE_SERVERS: '0' })
-    expect(out).toMatch(/skipped: cannot find the program no-such-server/)
+    const { code, out } = await runBuilt(['run', 'lab.md'], '', dir)
+    expect([code, out]).toEqual([3, expect.stringContaining('cannot find the program no-such-server')])
   })
 })

@@ -132,11 +132,6 @@ describe.runIf(process.platform === 'linux').concurrent('an application with sev
     const incidents = [{ text: expect.stringMatching(/exit code 1.*"Error: no job"/) }]
     expect([code, suite.crashes, suite.incidents, suite.warnings], out).toMatchObject([1, 1, incidents, undefined])
   })
-
-  it('warns of a background process that it cannot watch', DEEP, async () => {
-    const { code, out, suite } = await runLab({ start: 'node worker.mjs | cat & node app.mjs' }, [WRITE])
-    expect([code, suite.warnings], out).toMatchObject([0, [{ code: 'unwatched-process' }]])
-  })
 })
 
 describeWith('postgres', 'a write that asynchronous replication loses', () => {

@@ -14,7 +14,7 @@ const RUNS = readFileSync(join(FOLDER, 'runs.tsv'), 'utf8')
 
 async function runFile(file, ...flags) {
   const dir = freshFolder()
-  const { code, out } = await runBuilt(['run', file, '--simulated', '--strict', '--seed', '1', '--json', '-', ...flags], '', dir)
+  const { code, out } = await runBuilt(['run', file, '--simulated', '--seed', '1', '--json', '-', ...flags], '', dir)
   const [suite] = JSON.parse(out).suites
   return { code, dir, ...outcomeOf(suite) }
 }
@@ -24,7 +24,7 @@ function outcomeOf(suite) {
   return { suite, status: suite.status, failed, notes: (suite.notes ?? []).map((note) => note.code) }
 }
 
-const add = simulatedTable('--strict', '--seed', '1')
+const add = simulatedTable('--seed', '1')
 
 /** A step that starts with `=` is an expected answer. */
 function testSteps(name, front, steps, judge) {
@@ -59,8 +59,8 @@ describe('a wait that expect adds leaves time for', () => {
 
 describe('a request that a wait has delayed past the end of a fault', () => {
   const cases = [
-    ['gets a warning if it was sent too late', 'wait 2500ms; put k w via=n2', ['delayed-request']],
-    ['gets a warning if it would have timed out', 'put k w via=n2', ['delayed-request']],
+    ['gets a warning if it was sent too late', 'wait 2500ms; put k w via=n2', ['fault-never-struck']],
+    ['gets a warning if it would have timed out', 'put k w via=n2', ['fault-never-struck']],
     ['gets none if it would have waited for the end anyway', 'put k w via=n2 timeout=9s', []],
     ['gets none after the lab has waited for the end itself', 'expect healthy within 9s; put k w via=n2', []],
     ['gets none after a wait that is long enough', 'wait 4100ms; put k w via=n2', []],
@@ -85,9 +85,9 @@ describe('a claim is still refuted', () => {
 })
 
 describe('results', () => {
-  test('name a broken rule that no check asked for, also on the report', async () => {
-    const { code, dir, notes } = await runFile(join(FOLDER, 'two-leaders-one-term.md'), '--report', 'r')
-    expect([code, notes]).toEqual([0, ['rule-broken']])
+  test('fail for a broken rule that no check asked for, and name it on the report', async () => {
+    const { code, dir, suite } = await runFile(join(FOLDER, 'two-leaders-one-term.md'), '--report', 'r')
+    expect([code, suite.checks.at(-1)]).toMatchObject([1, { name: 'invariants', kind: 'at most one leader in each term' }])
     const page = readdirSync(join(dir, 'r')).find((name) => name.endsWith('.html'))
     const [aboveSections] = readFileSync(join(dir, 'r', page), 'utf8').split('<nav')
     expect(aboveSections).toContain('at most one leader in each term')
@@ -124,7 +124,7 @@ describe('results', () => {
 
   const cases = [
     ['is unknown if it asks for a check but sends no request', [...RAFT, 'checks: linearizable'], 'kill leader', 'unknown'],
-    ['is unknown if no request succeeded', RAFT, 'kill all; put a 1; =fail timeout', 'unknown'],
+    ['passes if it expects that no request succeeds', RAFT, 'kill all; put a 1; =fail timeout', 'passed'],
     ['gets a warning if nothing succeeded after its fault', RAFT, 'load start; wait 1s; kill n1 n2; expect acked >= 5', 'unknown'],
     [
       'needs no wait for a repair that ends a known failure',

@@ -30,17 +30,18 @@ const REAL_IN_CI = [
 interface Outcome {
   readonly suite: SuiteResult
   /** The line of the marked command. */
-  readonly line: number
+  readonly line: number | undefined
 }
 
 function textOf({ front = [], steps }: Omit<FailingLab, 'reason'>) {
   const defaults = ['mode: raft', 'nodes: 1'].filter((usual) => !front.some((line) => line.split(':')[0] === usual.split(':')[0]))
   const head = ['---', ...defaults, ...front, 'seed: 1', 'checks: none', '---', '```lab']
   const body = steps.map((step) => (step.startsWith('=') ? step.slice(1) : `> ${step.replace(/^!/, '')}`))
-  return { text: [...head, ...body, '```', ''].join('\n'), line: head.length + steps.findIndex((step) => step.startsWith('!')) + 1 }
+  const marked = steps.findIndex((step) => step.startsWith('!'))
+  return { text: [...head, ...body, '```', ''].join('\n'), line: marked < 0 ? undefined : head.length + marked + 1 }
 }
 
-const add = simulatedTable('--strict')
+const add = simulatedTable()
 
 function simulated(lab: Omit<FailingLab, 'reason'>): () => Promise<Outcome> {
   const { text, line } = textOf(lab)
@@ -57,7 +58,7 @@ async function runOnProcesses(lab: FailingLab): Promise<Outcome> {
     cpSync(join(ROOT, 'test/fixtures/orders-app.mjs'), join(dir, 'app.mjs'))
     cpSync(join(ROOT, 'examples/maelstrom'), join(dir, 'maelstrom'), { recursive: true })
   }
-  const { code, err } = await runBuilt(['run', 'lab.md', '--strict', '--json', 'result.json'], '', dir)
+  const { code, err } = await runBuilt(['run', 'lab.md', '--json', 'result.json'], '', dir)
   expect(code, err).not.toBe(2)
   const [suite] = JSON.parse(readFileSync(join(dir, 'result.json'), 'utf8')).suites
   expect(code, err).toBe(suite.status === 'failed' ? 1 : 4)
@@ -83,10 +84,8 @@ function expectWarning({ suite, line }: Outcome, reason: RegExp): void {
 }
 
 function expectStalePass({ suite, line }: Outcome, reason: RegExp): void {
-  expect([suite.status, suite.warnings], reasonsOf(suite).join('\n')).toMatchObject([
-    'unknown',
-    [{ line, code: expect.stringMatching(reason) }],
-  ])
+  const warnings = suite.warnings?.map((warning) => [warning.line, warning.code])
+  expect([suite.status, warnings], reasonsOf(suite).join('\n')).toEqual(['unknown', [[line, expect.stringMatching(reason)]]])
 }
 
 test('every kind of subject has a lab that must fail', async () => {
@@ -115,7 +114,7 @@ describe.each([
   }
 })
 
-describe('a similar lab that is right passes strictly', () => {
+describe('a similar lab that is right passes', () => {
   function passes(name: string, front: readonly string[], steps: readonly string[], judge: (outcome: Outcome) => void): void {
     const result = simulated({ front, steps })
     test(name, async () => {

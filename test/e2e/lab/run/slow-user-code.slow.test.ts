@@ -59,10 +59,10 @@ test.for(['row', 'workload', 'describe', 'always'])('a %s function that blocks i
   expect(readFileSync(resolve(cwd, suite.folder, 'events.jsonl'), 'utf8')).toContain('"slow-handler"')
 })
 
-test('a slow handler gets a warning only where the system does not report waits for a processor', async () => {
+test('a slow handler gets a note only where the system does not report waits for a processor', async () => {
   const { exitCode, suite } = await run(['patient.md'], { SPLITBRAIN_PROC: '/missing' })
-  expect([exitCode, suite.warnings.map(({ code }) => code)]).toEqual([exit.unknown, ['unmeasured-wait']])
-  if (process.platform === 'linux') expect((await run(['patient.md'])).exitCode).toBe(exit.passed)
+  expect([exitCode, suite.notes[0].code]).toEqual([exit.passed, 'unmeasured-wait'])
+  if (process.platform === 'linux') expect((await run(['patient.md'])).suite.notes).toBeUndefined()
 })
 
 test.for(['SIGINT', 'SIGKILL'])('a program that a handler waits for does not outlive %s', async (signal) => {

@@ -26,11 +26,11 @@ test.concurrent.each([
 
 test.concurrent('earlier wording passes with a note, and --update writes facts in its place', async () => {
   const lines = ['> put a 1 timeout=20s', '> clock n1 +1s', 'ok bent the clock of n1*', '> cas a 5 6 timeout=20s', 'fail conflict']
-  const { code, commands } = await runLab(lines, '--strict')
+  const { code, commands } = await runLab(lines)
   expect([code, commands.map(({ earlierWording }) => earlierWording)]).toEqual([0, [undefined, true, undefined]])
-  const { after, suite } = await runLab([...lines, '> cas a 5 6 timeout=20s', '> wake n1'], '--update')
-  expect(suite.warnings).toMatchObject([{ code: 'hidden-failure' }])
-  expect(after).toEqual([...lines.with(2, 'ok *'), '> cas a 5 6 timeout=20s', 'fail conflict', '> wake n1', 'refused: *'])
+  const { after, code: afterUpdate } = await runLab([...lines, '> cas a 5 6 timeout=20s', '> wake n1'], '--update')
+  expect(afterUpdate).toBe(1)
+  expect(after).toEqual([...lines.with(2, 'ok *'), '> cas a 5 6 timeout=20s', 'fail conflict', '> wake n1'])
 })
 
 test.concurrent.each(['kill leader', 'kill leadr', 'kil leader'])('--update keeps "%s", which lacks its prompt', async (line) => {
@@ -38,19 +38,11 @@ test.concurrent.each(['kill leader', 'kill leadr', 'kil leader'])('--update keep
   expect(await runLab(lines, '--update')).toMatchObject({ code: 1, after: lines })
 })
 
-test.concurrent('a wildcard that hides a failed assertion or a refusal gets a warning', async () => {
-  const hidden = ['> expect failed = 2', '*', '> expect failed = 0', 'ok OR fail *', '> wake n1', '*']
-  const named = ['> expect failed = 2', 'fail expected', '> wake n1', 'refused: *', '> check linearizable', '*']
-  const { code, suite, commands } = await runLab(['> put a 1 timeout=20s', ...hidden, ...named])
-  expect(code).toBe(0)
-  expect(suite.warnings).toMatchObject(commands.slice(1, 4).map(({ line }) => ({ code: 'hidden-failure', line })))
-})
-
 test.concurrent('save writes a status and a code, and the saved lab passes', async () => {
   const input = 'put a "x OR y" timeout=20s\nget a timeout=20s\ncas a 1 2 timeout=20s\nsave a.md\n'
   const { dir } = await runBuilt(['--nodes', '1'], input)
   expect(readFileSync(join(dir, 'a.md'), 'utf8').split('\n')).toEqual(expect.arrayContaining(['exactly "x OR y"', 'fail conflict']))
-  expect((await runBuilt(['run', 'a.md', '--strict'], '', dir)).code).toBe(0)
+  expect((await runBuilt(['run', 'a.md'], '', dir)).code).toBe(0)
 })
 
 test('mark gives no points for a reworded value, and names a check that cannot fail', { tags: 'deep' }, async () => {

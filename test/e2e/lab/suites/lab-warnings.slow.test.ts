@@ -22,19 +22,16 @@ function rulesOf({ checks }: SuiteResult): readonly string[] {
 }
 
 test('work that never ran or never succeeded is named with its line', async () => {
-  const { suite, warnings } = await runBlocks(
-    [
-      [PUT, '> after 10m kill n1', '> every 10m put b 1'],
-      ['> let old = leader', '> expect leader != old', '> expect leader = 1', '> after 1ms kill dead', '> chaos start every=10m keep=none'],
-      ['> kill n1', '> load start timeout=100ms', '> expect ended-ops > 0 within 20s', '> load stop'],
-    ],
-    'strict: true',
-  )
+  const { suite, warnings } = await runBlocks([
+    [PUT, '> after 10m kill n1', '> every 10m put b 1', '> every stop'],
+    ['> expect leader != n9', '> expect leader = 1', '> after 1ms kill dead', '> chaos start every=10m keep=none'],
+    ['> kill n1', '> load start timeout=100ms', '> expect ended-ops > 0 within 20s', '> load stop'],
+  ])
   expect(warnings).toEqual([
     ['fault-never-struck', '> after 10m kill n1'],
-    ['scheduled-command-never-ran', '> every 10m put b 1'],
-    ['constant-comparison', '> expect leader != old'],
-    ['stale-evidence', '> expect leader != old'],
+    ['scheduled-command-failed', '> every 10m put b 1'],
+    ['constant-comparison', '> expect leader != n9'],
+    ['stale-evidence', '> expect leader != n9'],
     ['stale-evidence', '> expect leader = 1'],
     ['scheduled-command-failed', '> after 1ms kill dead'],
     ['fault-never-struck', '> chaos start every=10m keep=none'],
@@ -60,7 +57,6 @@ test('a lab whose faults struck has no warning, and says what it exercised on al
     ['> load start timeout=100ms', '> expect ended-ops > 0 within 20s', '> load stop', '> expect acked = 0'],
   ])
   expect(warnings).toEqual([])
-  expect(suite.strict).toBeUndefined()
   expect(suite.exercised).toEqual({
     faults: ['clock n1 +1s', 'restart n1', 'kill n1'].map((command) => ({ command, count: 1 })),
     succeeded: { before: 2, during: 2, after: 2 },
@@ -81,51 +77,12 @@ test('a limit on a counter that has counted nothing gets a warning', async () =>
 test('a claim of service gets a warning if no operation has met the fault', async () => {
   const claims = ['> expect unserved-ops = 0', '> expect available']
   const { warnings } = await runBlocks([[PUT, '> sleep all', ...claims, '> recover']])
-  expect(warnings).toEqual(claims.map((line) => ['constant-comparison', line]))
-})
-
-test('the conflicts of a load are no failures of service', async () => {
-  const { warnings } = await runBlocks([
-    ['> load start timeout=20s', '> expect failed-ops > 0 within 30s', '> load stop', '> expect unserved-ops = 0'],
-    [PUT, '> cas a 7 8 timeout=20s', 'fail conflict', '> expect failed-ops = 1', '> expect unserved-ops = 0'],
-  ])
-  expect(warnings).toEqual([['conflicts-as-failures', '> expect failed-ops > 0 within 30s']])
-})
-
-test('health that is only predicted gets a warning, unless an operation confirms it later', async () => {
-  const cut = '> cut clients | all'
-  const { warnings } = await runBlocks([
-    [PUT, cut, '> expect unhealthy within 10s', '> heal'],
-    [PUT, cut, '> expect not healthy within 10s', '> put a 2 timeout=1s', 'fail * OR unknown *', '> heal'],
-  ])
-  expect(warnings).toEqual([
-    ['fault-never-struck', cut],
-    ['unconfirmed-health', '> expect unhealthy within 10s'],
-  ])
+  expect(warnings).toEqual(claims.map((line) => ['stale-evidence', line]))
 })
 
 test('an outage that the probe confirms needs no operation', { tags: 'deep' }, async () => {
   const lines = ['> reset mode=dynamo nodes=3', PUT, '> kill n1 n2', '> expect unhealthy within 10s', '> recover']
   expect((await runBlocks([lines])).warnings).toEqual([])
-})
-
-const LOSS = [PUT, '> wipe n1 as=amnesiac', '> restart n1', '> expect healthy within 20s']
-
-test('a write that was lost before a reset gets a warning, even if nothing read it', async () => {
-  const { suite, warnings } = await runBlocks([[...LOSS, '> reset', PUT]])
-  expect(warnings).toEqual([['violation-before-reset', '> reset']])
-  expect(suite.checks.filter(({ passed }) => !passed)).toEqual([])
-})
-
-test('a loss that the lab asserts before a reset gets no warning', { tags: 'deep' }, async () => {
-  expect((await runBlocks([[...LOSS, '> expect not nothing-lost', '> reset', PUT]])).warnings).toEqual([])
-})
-
-test('a fault hides a loss from a reset only if the lab is not strict, and the result says so', { tags: 'deep' }, async () => {
-  const blocks = [[...LOSS, '> kill n1', '> reset', PUT]]
-  const lenient = await runBlocks(blocks)
-  expect([lenient.warnings, lenient.suite.outOfScope?.length]).toEqual([[], 1])
-  expect((await runBlocks(blocks, 'strict: true')).warnings).toEqual([['violation-before-reset', '> reset']])
 })
 
 const FAILING = ['> cas a 5 6', 'fail *']
@@ -165,29 +122,24 @@ test("a stored value compares literally, and a session's result has its warnings
 })
 
 test('assertions and faults that miss their target are named', { tags: 'deep' }, async () => {
-  const { warnings } = await runBlocks([
-    [PUT, '> always local(later, n1) != 2', '> expect local(b, n1) != 2', '> expect local(a, n1) != 2*', '> get a timeout=20s', '2 OR *'],
+  const { suite, warnings } = await runBlocks([
+    [PUT, '> always local(later, n1) != 2', '> expect local(b, n1) != 2'],
     ['> wait 20ms', '> at 10ms put later 1 timeout=20s', '> partition c7 | rest', '> cut c0 | n1', '> heal', PUT],
     ['> every 1ms clock n1 +1ms times=10000', '> expect faults > 0 within 20s'],
-    ['> sleep n1', '> put a 2 timeout=20s &', '> expect failed-ops = 0', '> wake n1', '> await all', '> expect unknown = 0'],
     ['> expect unknown < 1'],
   ])
   expect(warnings).toEqual([
     ['constant-comparison', '> expect local(b, n1) != 2'],
-    ['constant-comparison', '> expect local(a, n1) != 2*'],
-    ['constant-comparison', '> get a timeout=20s'],
-    ['late-command', '> at 10ms put later 1 timeout=20s'],
     ['fault-never-struck', '> partition c7 | rest'],
     ['fault-never-struck', '> cut c0 | n1'],
     ['fault-never-struck', '> every 1ms clock n1 +1ms times=10000'],
-    ['pending-operations', '> expect failed-ops = 0'],
     ['constant-comparison', '> expect unknown < 1'],
   ])
-  expect((await runBlocks([['> # nothing']], 'checks: none')).warnings).toEqual([['empty-lab', undefined]])
+  expect(suite.notes).toContainEqual(expect.objectContaining({ code: 'late-command' }))
 })
 
-test("a strict lab's final recovery does not satisfy a rule that its last fault breaks", { tags: 'deep' }, async () => {
-  const { suite } = await runBlocks([[PUT, '> always healthy within 3s', '> kill n1']], 'strict: true')
+test("a lab's final recovery does not satisfy a rule that its last fault breaks", { tags: 'deep' }, async () => {
+  const { suite } = await runBlocks([[PUT, '> always healthy within 3s', '> kill n1']])
   expect(rulesOf(suite)).toEqual(['invalid'])
 })
 
@@ -215,17 +167,6 @@ test('a rule about all nodes sees one that joins', { tags: 'deep' }, async () =>
     [PUT, '> always role(all) != learner', '> join n2 as=learner', '> expect role(n2) = learner within 20s'],
   ])
   expect(rulesOf(suite)).toEqual(['invalid'])
-})
-
-test('a lab that ends inside a transaction gets a warning', { tags: 'deep' }, async () => {
-  const { warnings } = await runBlocks([[PUT, '> begin timeout=20s', PUT]], 'mode: sharded', 'nodes: 6')
-  expect(warnings).toEqual([['pending-operations', undefined]])
-})
-
-test('a rule that still watches the old leader gets a warning', { tags: 'deep' }, async () => {
-  const change = ['> let old = leader', '> kill leader', '> put a 2 timeout=20s', '> expect leader != $old within 20s']
-  const { warnings } = await runBlocks([[PUT, '> always local(a, leader) != 3', ...change]], 'nodes: 3')
-  expect(warnings).toEqual([['outdated-role', '> always local(a, leader) != 3']])
 })
 
 test("health counts a mode's own requests that keep failing under a fault", { tags: 'deep' }, async () => {
