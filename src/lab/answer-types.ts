@@ -60,5 +60,6 @@ export interface LessonMenu {
 export interface LineOutcome {
   readonly ok: boolean
   readonly text: string
+  readonly code?: string | undefined
   readonly isUnknown?: true
 }

@@ -329,7 +329,12 @@ export class Lab implements LabPort {
   async typeAs(author: CommandAuthor, line: string): Promise<LineOutcome> {
     try {
       const answer = await this.execute(this.parse(line), { author })
-      return { ok: answer.status === 'ok', text: answer.text ?? answer.status, ...(answer.status === 'unknown' && { isUnknown: true }) }
+      return {
+        ok: answer.status === 'ok',
+        text: answer.text ?? answer.status,
+        code: answer.code,
+        ...(answer.status === 'unknown' && { isUnknown: true }),
+      }
     } catch (error) {
       const text = messageOf(error)
       this.#run.events.emit('note', `${author}: ${line}: ${text}`)

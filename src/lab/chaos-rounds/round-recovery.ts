@@ -3,13 +3,12 @@ import type { Mode } from '../../protocol/mode.ts'
 import type { ActionTraits } from '../../protocol/mode-capabilities.ts'
 import { ACTIONS_RECOVER } from '../../protocol/mode-checks.ts'
 import { isOwnOperation } from '../../protocol/mode-commands.ts'
+import { RECOVERY_FAILOVERS } from '../../protocol/recovery-time.ts'
 import { actionRecoveryMs, REFUSALS } from '../expect/checks/action-trial.ts'
 import { LAB_PREFIX, modeSubjectOf } from '../language/parser/expectation-parser.ts'
 import type { Round } from './round.ts'
 
 export const RECOVERY_SECONDS = 30
-/** After a fault, one timeout may end its dead connections, and two more may pass in an election with a split vote. */
-const RECOVERY_FAILOVERS = 3
 /** So many successes of clients that never give up show that no kind of request is left without an answer. */
 const MIN_ANSWERED = 50
 const MAX_TIMEOUT = '10m'
@@ -53,8 +52,8 @@ function recoveringActions({ mode, actions }: Round): ActionTraits[] {
   return actions.flatMap((name) => mode.faults?.actionTraits?.[name] ?? []).filter((traits) => traits.mustRecover)
 }
 
-export function recoverySeconds({ seconds, choices: { failoverMs = 0 } }: Round): number {
-  return Math.max(RECOVERY_SECONDS, seconds, Math.ceil((RECOVERY_FAILOVERS * failoverMs) / 1000))
+export function recoverySeconds({ seconds, statedRecoveryMs, choices: { failoverMs = 0 } }: Round): number {
+  return Math.max(RECOVERY_SECONDS, seconds, Math.ceil(Math.max(RECOVERY_FAILOVERS * failoverMs, statedRecoveryMs) / 1000))
 }
 
 /** Returns the name by which a lab reads its own subject in this mode. */

@@ -3,6 +3,7 @@
 import type { Mode, Settings } from '../../protocol/mode.ts'
 import type { FaultKind, RoundChoices } from '../../protocol/mode-chaos.ts'
 import { type Random, seededRandom } from '../../protocol/random.ts'
+import { recoveryTimeOf } from '../../protocol/recovery-time.ts'
 import { formatDuration } from '../../util/units.ts'
 import { isBackground } from '../commands/chaos/auto/swarm.ts'
 import { defaultKindsOf, limitedTo, type SystemLimits, systemLimitsOf } from '../commands/chaos/auto/system-limits.ts'
@@ -47,6 +48,8 @@ export interface Round {
   readonly seconds: number
   /** How long a fault must last to outlast the failover time. Undefined if that time is not given. */
   readonly holdMs: number | undefined
+  /** The recovery time that the user has stated, or 0. */
+  readonly statedRecoveryMs: number
   /** The operator's actions, which run during all faults. */
   readonly actions: readonly string[]
 }
@@ -99,6 +102,7 @@ export function roundOf(
     unlistedLimits: limitedTo(systemLimitsOf(mode, settings, nodes, byDefault), byDefault),
     seconds: lengthMs === undefined ? usualSeconds : Math.ceil(lengthMs / 1000),
     holdMs,
+    statedRecoveryMs: recoveryTimeOf(mode, settings, nodes).statedMs,
     actions,
   }
 }

@@ -64,6 +64,7 @@ import { saveMaskedSettings, showsViolation } from './recording/masked-settings.
 import { type RunFolder, releaseRunFolder, removeRunFolder, runFolderAt } from './recording/run-folder.ts'
 import { RunTimeline } from './recording/run-timeline.ts'
 import { SceneTracker } from './recording/view-model-tracker.ts'
+import { RecoveryRecord } from './recovery-record.ts'
 import { isExcludedByDiskLoss, openRunComponents, type RunComponents, type RunContext } from './run-components.ts'
 import type { ActiveChaos, RunPort } from './run-interface.ts'
 import { FIRST_CLIENT, type RunOptions } from './run-options.ts'
@@ -105,6 +106,7 @@ export class Run implements RunPort {
   readonly actions = new ActionLog()
   /** Nodes whose disks the lab damaged, with the cause. Such a node is expected to halt. */
   readonly damaged = new Map<EndpointId, string>()
+  readonly recovery = new RecoveryRecord()
   readonly checked = new Map<string, TimedVerdict>()
   /** Set once a lesson has written this run's result file, so that the interactive session does not overwrite it. */
   judged = false

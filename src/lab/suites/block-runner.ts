@@ -29,6 +29,8 @@ export interface BlockRunnerOptions {
   onOver(block: BlockState): void
   /** Awaited before each command in interactive play. Returns the step to run, since a student may type an equivalent command. */
   before?(block: BlockState, step: LabStep): Promise<LabStep>
+  /** Awaited before each command, since the one before it may have started a new cluster. */
+  prepareCluster?(): Promise<void>
   /** The result of `closingLinesOf`. A check in these lines may drain, if it cannot decide otherwise. */
   readonly closingLines?: ReadonlySet<number>
   onJudged?(block: BlockState, result: CommandResult, answer: Answer): void
@@ -95,6 +97,7 @@ export class BlockRunner {
   async perform(block: BlockState, steps: readonly LabStep[], shouldContinue: () => boolean): Promise<void> {
     for (const written of steps) {
       if (!shouldContinue() || block.wrong) return
+      await this.#options.prepareCluster?.()
       const step = (await this.#options.before?.(block, written)) ?? written
       if (block.stopped.aborted) return
       const running = this.#runStep(block, step)

@@ -11,10 +11,10 @@ import { alwaysResultToCheck } from '../expect/always-monitor.ts'
 import { checkActionRecovery } from '../expect/checks/action-recovery.ts'
 import { checksInUse, hasNoAcknowledgedRequest, hasNoRequest } from '../expect/checks/check-runner.ts'
 import { findModeCheck, liveChecksInUse } from '../expect/checks/mode-checks.ts'
+import { checkRecovers, RECOVERS_CHECK } from '../expect/checks/recovery/recovers-check.ts'
+import { recoveryMs } from '../expect/checks/recovery/recovery-wait.ts'
 import { checkTermination } from '../expect/checks/recovery-liveness-check.ts'
-import { longestRefusalWaitMs } from '../expect/checks/refused-key-wait.ts'
 import { withStallCheck } from '../expect/checks/stalled-work.ts'
-import { checkStuckKeys, RECOVERS_CHECK } from '../expect/checks/stuck-keys.ts'
 import { EffectWatch } from '../expect/effect-watch.ts'
 import type { Lab } from '../lab.ts'
 import type { ParsedCommand } from '../language/command-ast.ts'
@@ -106,9 +106,9 @@ export async function checkCluster(
       return [await allowStatedDivergence(run, divergence, { name, ...verdict, why, passed })]
     })
   }
-  if (lab.exercised.chaos !== undefined && termination?.verdict === 'valid' && !hasExcusedBug)
-    await runWithTimeout(RECOVERS_CHECK, () => checkStuckKeys(run))
   if (!signal.aborted) results.push(...(await actionRecoveryResults(lab, addedChecks, signal)))
+  if (termination?.verdict === 'valid' && !hasExcusedBug)
+    await runWithTimeout(RECOVERS_CHECK, () => checkRecovers(run, lab.exercised.chaos !== undefined))
   return results
 }
 
@@ -119,8 +119,7 @@ async function resultsInTime(
   work: () => Promise<readonly CheckResult[]>,
 ): Promise<readonly CheckResult[]> {
   if (signal.aborted) return []
-  const timeoutMs =
-    CHECK_TIMEOUT_MS * run.options.patience + (checkCatalog.get(name)?.wantsReads === 'every-key' ? longestRefusalWaitMs(run) : 0)
+  const timeoutMs = CHECK_TIMEOUT_MS * run.options.patience + recoveryMs(run)
   return (await withTimeout(run.clock, timeoutMs, signal, work())) ?? [timedOutResult(name, timeoutMs)]
 }
 

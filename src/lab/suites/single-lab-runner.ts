@@ -12,6 +12,7 @@ import { Refusal } from '../commands/command-outcome.ts'
 import { collectEvidence, type Evidence, lastStateOf } from '../diagnosis/evidence.ts'
 import { shortfallField } from '../exercised/load-shortfall.ts'
 import { outOfScopeOf } from '../expect/checks/check-runner.ts'
+import { takeBaseline } from '../expect/checks/recovery/baseline.ts'
 import { Lab } from '../lab.ts'
 import type { RecordedAnswer } from '../language/answers/answer-update.ts'
 import type { LabBlock, LabRun } from '../language/lab-file/lab-file-types.ts'
@@ -196,6 +197,7 @@ class SuiteRunner {
       this.#readyNs = this.#clock.nowNs()
       const unfit = this.#options.unfit?.(lab) ?? null
       if (unfit !== null) throw new EnvironmentFailure(unfit)
+      await this.#takeBaseline(lab)
       const startNs = lab.run.clock.nowNs()
       lab.session.markNs = startNs
       await this.#runBlocks(lab)
@@ -317,6 +319,11 @@ class SuiteRunner {
     this.#folder = folder
   }
 
+  async #takeBaseline(lab: Lab): Promise<void> {
+    const { source, labRun } = this.#options
+    if (source.lab.checks && !lab.resetting) await takeBaseline(lab.run, labRun, this.#stopping.signal)
+  }
+
   #createRunner(lab: Lab): BlockRunner {
     return new BlockRunner({
       lab,
@@ -324,6 +331,7 @@ class SuiteRunner {
       nowNs: () => this.#clock.nowNs(),
       cut: () => this.#whyCut,
       onStep: ({ line }) => this.#options.onProgress?.(this.#forecast.begin(line, performance.now())),
+      prepareCluster: () => this.#takeBaseline(lab),
       closingLines: closingLinesOf(this.#options.labRun),
       onCommand: this.#options.onCommand,
       onOver: (block) => this.#report(block),

@@ -4,6 +4,7 @@ import { FATAL_LINE_EVENT } from '../../protocol/fatal-line.ts'
 import { DEFAULT_LEADER_LABELS } from '../../protocol/leader-labels.ts'
 import type { GlossaryEntry, LeaderLabels, Mode, ModeBanner, SettingSpec, Settings } from '../../protocol/mode.ts'
 import type { ChaosProfile } from '../../protocol/mode-chaos.ts'
+import { RECOVERY_TIME_SETTING } from '../../protocol/recovery-time.ts'
 import { FIXED_MEMBERS } from '../shared/fixed-members.ts'
 import { drawStderrView } from '../shared/stderr-view.ts'
 import { predictHealth } from '../shared/uncertain-health.ts'
@@ -41,6 +42,8 @@ export interface ServerModeSpec extends Overrides {
   readonly subjects?: Mode['subjects']
   /** Returns what `chaos` must know of this system. Each member replaces the default. */
   chaos?(settings: Settings): ChaosProfile
+  /** The default of the setting `recovery-time`. */
+  readonly recoveryTime?: string | undefined
   readonly banner?: Partial<ModeBanner>
   readonly glossary?: readonly GlossaryEntry[]
 }
@@ -90,13 +93,19 @@ function modeOfServers(spec: Omit<ServerModeSpec, 'app'>): Mode {
     banner,
     glossary = [],
     chaos,
+    recoveryTime = RECOVERY_TIME_SETTING.defaultValue,
     ...own
   } = spec
   const labels = words === null ? null : { ...DEFAULT_LEADER_LABELS, aliases: ROLE_ALIASES, ...words }
   return {
     name,
     driver,
-    settings: [...settings, ...(program === undefined ? [] : [programSetting(program)]), KEEP_DATA_SETTING],
+    settings: [
+      ...settings,
+      ...(program === undefined ? [] : [programSetting(program)]),
+      KEEP_DATA_SETTING,
+      { ...RECOVERY_TIME_SETTING, defaultValue: recoveryTime },
+    ],
     presets: {},
     bugs: [],
     operations: SERVER_OPERATIONS,

@@ -1,4 +1,4 @@
-/** Reads the keys of a service file that shape the rounds of `splitbrain chaos`: `survives`, `failover-time` and `chaos`. */
+/** Reads the keys of a service file that shape the rounds of `splitbrain chaos`: `survives`, `failover-time`, `recovery-time` and `chaos`. */
 import {
   FAILOVER_TIME_MS,
   FAULT_KINDS,
@@ -13,6 +13,7 @@ import { OPTIONAL_FAULTS, type ServiceChaos } from './service-spec.ts'
 import { optionalKeys, readInteger, readWords } from './value-reader.ts'
 
 const CHAOS_KEYS = ['faults', 'rate', 'clients', 'keys', 'length', 'damaged-files']
+const RECOVERY_TIME_MS = { min: 100, max: 3_600_000 } as const
 
 export function readSurvives(field: Field): FaultKind[] {
   return readWords(field, OPTIONAL_FAULTS) as FaultKind[]
@@ -20,6 +21,10 @@ export function readSurvives(field: Field): FaultKind[] {
 
 export function readFailoverTime(field: Field): number {
   return readDuration(field, FAILOVER_TIME_MS.min, FAILOVER_TIME_MS.max)
+}
+
+export function readRecoveryTime(field: Field): number {
+  return readDuration(field, RECOVERY_TIME_MS.min, RECOVERY_TIME_MS.max)
 }
 
 export function readChaos(field: Field): ServiceChaos {

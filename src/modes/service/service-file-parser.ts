@@ -2,7 +2,7 @@
 
 import { readApp } from '../../protocol/application/app-yaml.ts'
 import { excerpt, type Field, readYaml, spellingHint } from '../../util/yaml-reader.ts'
-import { readChaos, readFailoverTime, readSurvives } from './chaos-reader.ts'
+import { readChaos, readFailoverTime, readRecoveryTime, readSurvives } from './chaos-reader.ts'
 import { readClientOffer } from './client-operations.ts'
 import { readHttpWorkload } from './http-workload-reader.ts'
 import { NODE_KEYS, readNodes } from './role-reader.ts'
@@ -12,13 +12,13 @@ import { NAME, NAME_RULE, optionalKeys } from './value-reader.ts'
 
 export const SERVICE_KEYS = [
   ...['name', ...NODE_KEYS, 'roles', 'client-role', 'settings', 'app', 'version'],
-  ...['client', 'operations', 'check', 'final-reads', 'write', 'read', 'survives', 'failover-time', 'chaos', 'fatal'],
+  ...['client', 'operations', 'check', 'final-reads', 'write', 'read', 'survives', 'failover-time', 'recovery-time', 'chaos', 'fatal'],
 ]
 const MAX_SETTINGS = 8
 const MAX_FATAL_PATTERNS = 32
 /** The settings of every service, and the keys of a lab's front matter. */
 const TAKEN_SETTINGS = [
-  ...['mode', 'nodes', 'seed', 'sync', 'preset', 'bug', 'bug-on', 'bin', 'keep-data', 'app'],
+  ...['mode', 'nodes', 'seed', 'sync', 'preset', 'bug', 'bug-on', 'bin', 'keep-data', 'recovery-time', 'app'],
   ...['title', 'tags', 'limit', 'checks', 'language'],
 ]
 
@@ -43,6 +43,7 @@ export function parseServiceFile(text: string, naming: ServiceNaming): ServiceSp
   const http = readHttpWorkload(fields)
   const survives = optional('survives', readSurvives)
   const failoverMs = optional('failover-time', readFailoverTime)
+  const recoveryMs = optional('recovery-time', readRecoveryTime)
   const chaos = optional('chaos', readChaos)
   const fatal = optional('fatal', readFatalPatterns)
   return {
@@ -57,6 +58,7 @@ export function parseServiceFile(text: string, naming: ServiceNaming): ServiceSp
     ...(http !== undefined && { http }),
     ...(survives !== null && { survives }),
     ...(failoverMs !== null && { failoverMs }),
+    ...(recoveryMs !== null && { recoveryMs }),
     ...(chaos !== null && { chaos }),
     ...(fatal !== null && { fatal }),
     ...(fields.has('app') && { app: optional('app', readApp) ?? {} }),

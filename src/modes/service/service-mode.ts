@@ -52,6 +52,7 @@ export function serviceMode(source: ModeSource): Mode {
     driver: 'service',
     program: 'the server, or of the folder with the programs that the service file names',
     settings: ownSettings(spec),
+    recoveryTime: spec.recoveryMs === undefined ? undefined : `${spec.recoveryMs}ms`,
     ...(!hasOneLeader(spec) && { labels: null }),
     columns: [
       ...(spec.roles === undefined ? [] : [{ name: 'runs', help: 'the role that the service file gives the node' }]),

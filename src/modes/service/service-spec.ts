@@ -126,6 +126,7 @@ export interface ServiceSpec extends ServiceNodes {
   readonly fatal?: readonly string[]
   readonly survives?: readonly FaultKind[]
   readonly failoverMs?: number
+  readonly recoveryMs?: number
   readonly chaos?: ServiceChaos
   /** The settings of the user's application. Its folder is relative to the service file. */
   readonly app?: Settings

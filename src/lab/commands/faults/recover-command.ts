@@ -2,12 +2,13 @@
 
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { NodeView } from '../../../protocol/mode.ts'
+import { recoveryTimeOf } from '../../../protocol/recovery-time.ts'
 import { NO_CLOCK_FAULT, NO_DISK_FAULT } from '../../../runtime/process/ipc-messages.ts'
 import { displayedReason } from '../../language/answers/failure-reason-rewording.ts'
 import { describeClockFaults, describeDiskFaults } from '../../run/active-faults.ts'
 import { cannotVoteText, deadEndOf, nodesWithLostDisk } from '../../run/dead-end.ts'
 import type { Run } from '../../run/run.ts'
-import { abortableDelay, type CommandScope } from '../command-context.ts'
+import { abortableDelay, type CommandAuthor, type CommandScope } from '../command-context.ts'
 import { type CommandOutcome, fail, ok, outcomeOfError } from '../command-outcome.ts'
 import { endOpenTransactions } from '../transactions/open-transactions.ts'
 import { faultRecord, NOTHING_BROKEN } from './fault-records.ts'
@@ -19,7 +20,7 @@ const EXCUSED_TIMEOUT_MS = 5_000
 export const HALT_TIMEOUT_MS = 3_000
 
 /** Undoes every fault, then waits until the cluster is healthy again, or as healthy as lost disks allow. */
-export async function executeRecover({ run, session, signal }: CommandScope): Promise<CommandOutcome> {
+export async function executeRecover({ run, session, signal, author }: CommandScope): Promise<CommandOutcome> {
   const { chaos } = run
   const faults = activeFaultsOf(run)
   // Stop all sources of new faults first.
@@ -43,7 +44,7 @@ export async function executeRecover({ run, session, signal }: CommandScope): Pr
   await Promise.all(processesOf(run).map((id) => (run.cluster.lostDisk(id) || helpers.includes(id) ? run.cluster.refresh(id) : null)))
   const { concern } = run.summary()
   const backlogMs = concern.kind === 'none' ? 0 : (concern.endsInMs ?? 0)
-  const timeoutMs = (outageExcuseOf(run) === null ? RECOVER_TIMEOUT_MS + backlogMs : EXCUSED_TIMEOUT_MS) * session.patience
+  const timeoutMs = (outageExcuseOf(run) === null ? healthWaitMs(run, author) + backlogMs : EXCUSED_TIMEOUT_MS) * session.patience
   const endNs = run.clock.nowNs() + timeoutMs * 1e6
   // A node that lost its disk stays out only if the mode cannot re-admit it. If the mode can, keep waiting for full health.
   const staysLost = run.mode.health.hasRecoveredFromDiskLoss === undefined && nodesWithLostDisk(run).length > 0
@@ -61,6 +62,13 @@ export async function executeRecover({ run, session, signal }: CommandScope): Pr
   if (isAsConfigured()) return ok(summary(`${state} because of its settings: ${why}`))
   if (staysLost && state === 'degraded') return ok(summary(cannotVoteText(nodesWithLostDisk(run))))
   return fail(state, summary(`still ${state} after ${timeoutMs / 1000} s: ${why}`))
+}
+
+/** The lab's own `recover` gives a verdict, so it allows a user's system its whole recovery time, even if that is only the default. */
+function healthWaitMs({ mode, settings, cluster }: Run, author: CommandAuthor): number {
+  const { ms, statedMs } = recoveryTimeOf(mode, settings, cluster.ids.length)
+  const isUsersSystem = mode.source !== undefined || mode.driver !== undefined
+  return Math.max(RECOVER_TIMEOUT_MS, author === 'lab' && isUsersSystem ? ms : statedMs)
 }
 
 /** Returns the mode's reason why a continuing outage is acceptable, or null. Always null while any process is down. */

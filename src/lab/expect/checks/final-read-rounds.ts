@@ -36,6 +36,8 @@ export interface ReadPlan {
   readonly only?: EndpointId
   /** Ends all reading after this time. */
   readonly limitMs?: number
+  /** No failed read is repeated after this time. */
+  readonly retryMs?: number | undefined
 }
 
 export interface ReadFailure {
@@ -54,6 +56,7 @@ export interface Copy {
 }
 
 export interface ReadResult {
+  readonly f: string
   /** One for each target of the last round, the leader first. */
   readonly copies: readonly Copy[]
   /** The keys that no target has answered. */
@@ -105,21 +108,21 @@ class RoundReader {
     const [urgent] = this.#unanswered(copies)
     const isServing = await Promise.all(copies.map((copy, at) => copy.failure === null || this.#servesAgain(copy, at, urgent)))
     await this.#readPending(copies.filter((_, at) => isServing[at]))
-    return { copies, unanswered: this.#unanswered(copies) }
+    return { f: this.#plan.f, copies, unanswered: this.#unanswered(copies) }
   }
 
   /** Whether a target that has failed is worth asking again, although every key has an answer from another. */
   awaitsCopy({ pending, failure }: Copy): boolean {
     if (pending.size === 0 || this.#run.faults().length > 0) return false
-    if (failure?.kind === 'refused') return this.#isWithin(REFUSAL_WAIT_MS)
-    return failure?.kind === 'silent' && this.#plan.scope?.mayIgnoreReads !== true && this.#isWithin(ELECTION_WAIT_MS)
+    if (failure?.kind === 'refused') return this.#mayRetry(REFUSAL_WAIT_MS)
+    return failure?.kind === 'silent' && this.#plan.scope?.mayIgnoreReads !== true && this.#mayRetry(ELECTION_WAIT_MS)
   }
 
   awaitsAnswers(hasNewTarget: boolean): boolean {
     const hasFaults = this.#run.faults().length > 0
     // A client that chooses the node has retried by itself, so under a fault its failure is final.
-    if (this.#plan.scope === undefined) return !hasFaults && this.#isWithin(READ_TIMEOUT_MS)
-    return this.#isWithin(hasFaults && !hasNewTarget ? READ_TIMEOUT_MS : ELECTION_WAIT_MS)
+    if (this.#plan.scope === undefined) return !hasFaults && this.#mayRetry(READ_TIMEOUT_MS)
+    return this.#mayRetry(hasFaults && !hasNewTarget ? READ_TIMEOUT_MS : ELECTION_WAIT_MS)
   }
 
   /** Returns the running nodes in the scope that the readers can reach. One that is cut off from the leader cannot be up to date. */
@@ -191,6 +194,10 @@ class RoundReader {
 
   #elapsedMs(): number {
     return (this.#run.clock.nowNs() - this.#startNs) / 1e6
+  }
+
+  #mayRetry(ms: number): boolean {
+    return this.#isWithin(ms) && this.#elapsedMs() < (this.#plan.retryMs ?? Number.POSITIVE_INFINITY)
   }
 
   #isWithin(ms: number): boolean {

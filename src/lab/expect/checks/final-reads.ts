@@ -13,14 +13,16 @@ import type { Run } from '../../run/run.ts'
 import { type Disagreement, describeGaps, findDisagreement } from './final-read-findings.ts'
 import { unreadKeys, usedObjects, usedQueues, writtenKeys } from './final-read-keys.ts'
 import { type ReadPlan, type ReadResult, readInRounds } from './final-read-rounds.ts'
-import { UNREADABLE, unreadableVerdict } from './key-refusals.ts'
 import { checkReplicasConverge, checkRetryAdvice, LIVE_POLL_MS } from './mode-checks.ts'
 import { drainQueues } from './queue-drain.ts'
-import { RefusedKeyWait } from './refused-key-wait.ts'
+import { missedReadDemands } from './recovery/demands.ts'
+import { awaitRecovery, canAwaitRecovery, recoveryMs } from './recovery/recovery-wait.ts'
 import type { TimedVerdict } from './unchecked-operations.ts'
 
 /** How long a node may lack a write that another has, with no fault in force, before the write counts as lost there. */
 const CATCH_UP_MS = 10_000
+/** A node may serve the lab's probes, and still fail some of the reads that follow. */
+const MAX_ATTEMPTS = 3
 const DRAIN_PAUSE_MS = 1_000
 /** A shorter wait is not announced. */
 const SILENT_WAIT_MS = 1_000
@@ -33,8 +35,8 @@ interface Attempt {
   /** The nodes whose answers the verdict is about. */
   readonly judged: readonly EndpointId[]
   readonly disagreement: Disagreement | null
-  /** The reads, if some key got no answer at all. */
-  readonly gaps: ReadResult | null
+  /** Null if there was nothing to read. */
+  readonly reads: ReadResult | null
 }
 
 /** Performs the final reads that a check asks for, and then calls `judge`, which checks the history as it is. It may do both again. */
@@ -51,28 +53,19 @@ export async function judgeAfterFinalReads(run: Run, wish: ReadWish, judge: Judg
 
 async function judgeReads(run: Run, wish: ReadWish, judge: Judge, unsettled: string | null): Promise<TimedVerdict> {
   const attempt = (): Promise<Attempt> => readAndJudge(run, wish, judge)
-  // At the end of a lab no command runs in the background, such as an action that locks a key while it moves it.
-  const isEndOfRealLab = run.finalDrain !== 'never' && run.mode.driver !== undefined
-  const judgesRefusals = wish.wantsReads === 'every-key' && isEndOfRealLab && unsettled === null
-  const first = await (judgesRefusals ? outlastRefusals(run, attempt) : attempt())
+  const first = await (unsettled === null ? outlastRecovery(run, attempt) : attempt())
   return first.checked.verdict.missed === true ? judgeMiss(run, first, unsettled, attempt) : first.checked
 }
 
-/** Repeats the attempt when refused keys are served again. If one stays refused, that is the violation. */
-async function outlastRefusals(run: Run, attempt: () => Promise<Attempt>): Promise<Attempt> {
-  // Another check, or a `check` in the lab's last line, has waited already.
-  const earlier = [...run.checked.values()].find(({ verdict }) => verdict.kind === UNREADABLE)
-  if (earlier !== undefined) return { checked: earlier, judged: [], disagreement: null, gaps: null }
-  let wait: RefusedKeyWait | undefined
-  for (;;) {
+/** At the end of a lab, waits for the nodes and keys that have not served their reads, and then judges what they return. */
+async function outlastRecovery(run: Run, attempt: () => Promise<Attempt>): Promise<Attempt> {
+  const fromNs = run.clock.nowNs()
+  for (let attempts = 1; ; attempts++) {
     const last = await attempt()
-    if (last.gaps === null || last.checked.verdict.verdict === 'invalid') return last
-    wait ??= new RefusedKeyWait(run)
-    const waitsFor = `the keys that every node refuses. They count as lost after ${Math.round(wait.waitMs / 1000)} s`
-    const found = await wait.watch(last.gaps, () => announceWait(run, waitsFor))
-    if (found === null) return last
-    if (found !== 'served')
-      return { ...last, checked: { atNs: run.clock.nowNs(), verdict: unreadableVerdict(found, last.checked.verdict) } }
+    const isDecided = last.checked.verdict.verdict === 'invalid' && last.checked.verdict.missed !== true
+    if (last.reads === null || isDecided || attempts === MAX_ATTEMPTS || !canAwaitRecovery(run)) return last
+    const demands = missedReadDemands(run, last.reads)
+    if (demands.length === 0 || !(await awaitRecovery(run, demands, fromNs))) return last
   }
 }
 
@@ -111,9 +104,15 @@ function scopeOf(run: Run): FinalReadScope | undefined {
   return scope?.mayIgnoreReads === true && run.faults().length > 0 ? undefined : scope
 }
 
+/** At the end of a lab, the reads are not repeated for longer than the recovery time, and not at all once that has run out. */
+function retryMsOf(run: Run): number | undefined {
+  if (run.recovery.failure !== null) return 0
+  return canAwaitRecovery(run) ? recoveryMs(run) : undefined
+}
+
 function planOf(run: Run, { wantsReads, of }: ReadWish): ReadPlan {
   const history = run.history.settle()
-  const common = { scope: scopeOf(run), record: run.operate.bind(run) }
+  const common = { scope: scopeOf(run), record: run.operate.bind(run), retryMs: retryMsOf(run) }
   const fixed = (f: string, keys: readonly string[]): ReadPlan => ({ ...common, f, keysAt: () => keys })
   const store = modeStores.find(({ name }) => name === of)
   if (store !== undefined) return fixed(store.readAllOperation, usedObjects(history, store))
@@ -128,20 +127,19 @@ function planOf(run: Run, { wantsReads, of }: ReadWish): ReadPlan {
 async function readAndJudge(run: Run, wish: ReadWish, judge: Judge): Promise<Attempt> {
   const plan = planOf(run, wish)
   if (!run.makesFinalReads || !run.mode.operations.includes(plan.f) || plan.keysAt(undefined).length === 0)
-    return { checked: withGaps(run, await judge(), []), judged: [], disagreement: null, gaps: null }
+    return { checked: withGaps(run, await judge(), []), judged: [], disagreement: null, reads: null }
   let reads = await readInRounds(run, plan)
   if (wish.wantsReads === 'every-key-twice' && reads.unanswered.length === 0) reads = await readInRounds(run, plan)
   const disagreement = findDisagreement(reads)
-  const gaps = reads.unanswered.length > 0 ? reads : null
   if (disagreement === null || wish.wantsReads !== 'every-key') {
     const judged = reads.copies.flatMap(({ target, answers }) => (target !== undefined && answers.size > 0 ? [target] : []))
-    return { checked: withGaps(run, await judge(), [reads], disagreement), judged, disagreement, gaps }
+    return { checked: withGaps(run, await judge(), [reads], disagreement), judged, disagreement, reads }
   }
   // These checkers judge only the last read of a key. So each of the differing copies is read last once, and judged.
   const attempts: Attempt[] = []
   for (const nodes of disagreement.groups) {
     const again = await readInRounds(run, { ...plan, only: nodes[0], keysAt: () => disagreement.keysAt(nodes[0]) })
-    const attempt = { checked: withGaps(run, await judge(), [reads, again], disagreement), judged: nodes, disagreement, gaps }
+    const attempt = { checked: withGaps(run, await judge(), [reads, again], disagreement), judged: nodes, disagreement, reads }
     if (attempt.checked.verdict.verdict === 'invalid') return attempt
     attempts.push(attempt)
   }
@@ -150,9 +148,9 @@ async function readAndJudge(run: Run, wish: ReadWish, judge: Judge): Promise<Att
 
 /** Adds to a verdict what could not be read, and what the user can do about it. */
 function withGaps(run: Run, checked: TimedVerdict, reads: readonly ReadResult[], disagreement: Disagreement | null = null): TimedVerdict {
-  const { leftOut, notes } = describeGaps(reads, {
-    excusesSilence: run.faults().length > 0 || run.mode.data?.finalReads?.mayIgnoreReads === true,
-  })
+  const readers = run.recovery.baseline?.get('get') ?? 0
+  const mayIgnoreReads = run.mode.data?.finalReads?.mayIgnoreReads === true || (readers > 0 && readers < run.options.nodes)
+  const { leftOut, notes } = describeGaps(reads, { excusesSilence: run.faults().length > 0 || mayIgnoreReads })
   const found = checked.verdict
   if (found.verdict === 'invalid' && disagreement !== null) notes.push(disagreement.text)
   const verdict = { ...withLeftOut(found, leftOut), ...(notes.length > 0 && { notes: [...(found.notes ?? []), ...notes] }) }
@@ -166,7 +164,7 @@ function withGaps(run: Run, checked: TimedVerdict, reads: readonly ReadResult[],
 
 /** A final read has missed an acknowledged write. Decides whether the write is lost, or only not there yet. */
 async function judgeMiss(run: Run, first: Attempt, unsettled: string | null, repeat: () => Promise<Attempt>): Promise<TimedVerdict> {
-  const { checked, judged, disagreement, gaps } = first
+  const { checked, judged, disagreement, reads } = first
   const undecided = (reason: string): TimedVerdict => ({ ...checked, verdict: unknownUntil(reason, checked.verdict) })
   const convergence = await checkReplicasConverge(run)
   if (convergence?.verdict === 'valid') return (await repeat()).checked
@@ -176,7 +174,7 @@ async function judgeMiss(run: Run, first: Attempt, unsettled: string | null, rep
   // If the final read failed, or a load reads on, the last read of a key may be a client's, at a node that is only behind.
   const read = checked.verdict.witness.at(-1)
   const isClientsRead = read !== undefined && !isFinalRead(read) && read.node !== leader
-  if (isClientsRead && (gaps !== null || run.load.running))
+  if (isClientsRead && ((reads?.unanswered.length ?? 0) > 0 || run.load.running))
     return undecided(`${UNREACHED_COPY}: ${advice ?? 'the last reads got no answer'}`)
   if (scope.nodes === 'leader') return checked
   if (advice !== null || unsettled !== null) {

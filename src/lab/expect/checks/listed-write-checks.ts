@@ -25,6 +25,8 @@ import { describeFailure, Reader, type ReadPlan } from './listing-reader.ts'
 import { checkRetryAdvice } from './mode-checks.ts'
 import { probeRestartedSuspects } from './read-probe.ts'
 import { judgeReadRecovery, judgeUnansweredCopies } from './read-recovery.ts'
+import { nodeDemands } from './recovery/demands.ts'
+import { awaitRecovery, canAwaitRecovery } from './recovery/recovery-wait.ts'
 import { noteStall } from './stalled-work.ts'
 import type { TimedVerdict } from './unchecked-operations.ts'
 
@@ -100,6 +102,7 @@ async function readAndJudge(run: Run, workload: HttpWorkload, name: string): Pro
   const plan = planReads(run, name)
   if (plan.acknowledged.length === 0 && name !== NO_DUPLICATES) return judge(statedEvidence(workload, {}))
   const unsettled = await settle(run)
+  if (!workload.isApplication && canAwaitRecovery(run)) await awaitRecovery(run, nodeDemands(run, ['read']), run.clock.nowNs())
   let reader = new Reader(run, workload, plan)
   // The application first finishes its queued work, which a restart could lose or repeat.
   let answers = await reader.awaitFinalAnswers()

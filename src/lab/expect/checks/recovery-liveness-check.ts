@@ -1,8 +1,12 @@
 /** The liveness check at the end of every checked lab: once all faults are undone, the store must serve again. */
 import { isWorse } from '../../../cluster/health/health-rules.ts'
+import { recoveryTimeOf } from '../../../protocol/recovery-time.ts'
 import type { CheckResult } from '../../../report/result.ts'
 import { outageExcuseOf } from '../../commands/faults/recover-command.ts'
 import type { Lab } from '../../lab.ts'
+
+/** The codes of a `recover` that has waited in vain. After any other failure, more time would not help. */
+const TIMEOUT_CODES: readonly unknown[] = ['degraded', 'unhealthy']
 
 /**
  * Undoes all faults and waits for the cluster to become healthy. If it does not, the check passes only if damage that the lab injected
@@ -10,6 +14,7 @@ import type { Lab } from '../../lab.ts'
  */
 export async function checkTermination(lab: Lab, hasExcusedBug: boolean): Promise<CheckResult> {
   const recovered = await lab.typeAs('lab', 'recover')
+  lab.run.recovery.isUnhealthy = !recovered.ok
   const result: CheckResult = {
     name: 'termination',
     verdict: recovered.ok ? 'valid' : 'invalid',
@@ -21,9 +26,14 @@ export async function checkTermination(lab: Lab, hasExcusedBug: boolean): Promis
     passed: recovered.ok,
   }
   const excuse = recovered.ok ? null : (excuseOfFailedRecovery(lab, hasExcusedBug) ?? (await doubtOfDriver(lab)))
-  if (excuse === null) return recovered.isUnknown ? { ...result, verdict: 'unknown' } : result
+  if (excuse === null && recovered.isUnknown) return { ...result, verdict: 'unknown' }
+  if (excuse === null) return TIMEOUT_CODES.includes(recovered.code) ? { ...result, why: describeTimeout(lab, recovered.text) } : result
   const why = `${recovered.text}; ${excuse.why}`
   return excuse.isCertain ? { ...result, why, passed: true, excused: true } : { ...result, why, verdict: 'unknown' }
+}
+
+function describeTimeout({ run: { mode, settings, cluster } }: Lab, text: string): string {
+  return `the cluster did not recover: ${text}. ${recoveryTimeOf(mode, settings, cluster.ids.length).advice}`
 }
 
 interface Excuse {

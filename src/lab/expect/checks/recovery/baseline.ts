@@ -1,0 +1,71 @@
+/**
+ * Counts the nodes that serve before a lab's first fault. A node that refuses by design gives the same kind of answer as a broken one, so
+ * only this comparison tells them apart. It is a count and not a list, because a role such as the leader's may move to another node.
+ */
+import { PROBE_TIMEOUT_MS } from '../../../../cluster/health/health-probe.ts'
+import { withNestedCommands } from '../../../language/command-ast-queries.ts'
+import { hasEffect } from '../../../language/command-effect.ts'
+import type { LabRun } from '../../../language/lab-file/lab-file-types.ts'
+import type { Run } from '../../../run/run.ts'
+import { clientAt } from '../final-read-rounds.ts'
+import { countWorking, nodeProbesOf, type Probe, type ProbeAnswer, sendProbe } from './probes.ts'
+
+/** How long a new service is asked again while no node serves, since its health probe may succeed before its first election. */
+const START_MS = 5_000
+const PAUSE_MS = 100
+
+/** Whether the lab has a command after which the cluster must recover. `restart` is a repair that also stops a running node. */
+function needsBaseline({ parts, challenge }: LabRun): boolean {
+  // A challenge must repeat exactly, with only the student's requests.
+  if (challenge !== undefined) return false
+  const commands = parts.flatMap((part) => (part.kind === 'lab' ? part.steps.flatMap(({ command }) => withNestedCommands(command)) : []))
+  return commands.some((command) => hasEffect(command, 'fault', 'repair', 'chaos', 'membership'))
+}
+
+/** Call it before the lab's first command on this cluster. A later write of the lab's own could flush one that the fault is to lose. */
+export async function takeBaseline(run: Run, labRun: LabRun, signal: AbortSignal): Promise<void> {
+  if (run.recovery.baseline !== null) return
+  const baseline = new Map<string, number>()
+  run.recovery.baseline = baseline
+  const { read, write } = nodeProbesOf(run.mode)
+  if ((read === undefined && write === undefined) || !needsBaseline(labRun)) return
+  if (run.mode.driver === undefined) {
+    if (read !== undefined) void countBesideLab(run, read, baseline).catch(() => {})
+    return
+  }
+  const endMs = run.clock.nowMs() + START_MS * run.options.patience
+  const probes = [write, read].filter((probe) => probe !== undefined)
+  let nodes = run.cluster.ids
+  // Two rounds must agree: a node may still be joining, and a store may accept only the first write of a key.
+  for (let round = 1; !signal.aborted; round++) {
+    let hasChanged = false
+    let hasServed = false
+    for (const probe of probes) {
+      const answers = await askAll(run, probe, nodes)
+      const count = countWorking(answers)
+      hasChanged ||= count !== baseline.get(probe.f)
+      hasServed ||= count > 0
+      baseline.set(probe.f, count)
+      // A node that ignores requests costs one timeout.
+      nodes = nodes.filter((_, at) => answers[at]?.kind !== 'silent')
+    }
+    const isOver = run.clock.nowMs() >= endMs || nodes.length === 0
+    if (round > 1 && (isOver || (hasServed && !hasChanged))) break
+    if (!hasServed) await run.clock.delay(PAUSE_MS, signal)
+  }
+  if (write !== undefined && run.mode.operations.includes('del')) await askAll(run, { ...write, f: 'del', value: null }, nodes)
+}
+
+/** A protocol's followers may ignore a read, and a wait for them would delay the lab. So the answers count as they arrive. */
+async function countBesideLab(run: Run, read: Probe, baseline: Map<string, number>): Promise<void> {
+  const answers: ProbeAnswer[] = []
+  const ask = async (node: string, at: number): Promise<void> => {
+    answers.push(await sendProbe(run, clientAt(at), read, node, PROBE_TIMEOUT_MS))
+    if (run.lastFault === null && run.chaos === null) baseline.set(read.f, countWorking(answers))
+  }
+  await Promise.all(run.cluster.ids.map(ask))
+}
+
+function askAll(run: Run, probe: Probe, nodes: readonly string[]): Promise<ProbeAnswer[]> {
+  return Promise.all(nodes.map((node, at) => sendProbe(run, clientAt(at), probe, node)))
+}

@@ -1,0 +1,113 @@
+/** Derives what a cluster must serve after its faults, from what it served before. */
+import { isFinalRead } from '../../../../history/final-reads.ts'
+import { type HistoryOperation, pairOperations } from '../../../../history/operation-pairing.ts'
+import { keepsData } from '../../../../modes/servers/settings.ts'
+import type { Run } from '../../../run/run.ts'
+import type { ReadResult } from '../final-read-rounds.ts'
+import { nodeProbesOf, type Probe } from './probes.ts'
+
+/** Bounds the time that a pass takes. */
+const MAX_KEYS = 256
+/** A working store serves these whatever the key holds. A `cas`, or an operation of the protocol's own, may rightly fail for ever. */
+const ALWAYS_SERVED: readonly string[] = ['get', 'put', 'del', 'append']
+
+export interface Demand {
+  readonly probe: Probe
+  /** How many nodes must serve it. */
+  readonly nodes: number
+  /** `node` if the probe stands for all requests of its operation. */
+  readonly about: 'node' | 'key'
+}
+
+export function nodeDemands(run: Run, kinds: readonly ('read' | 'write')[]): readonly Demand[] {
+  const probes = nodeProbesOf(run.mode)
+  return kinds.flatMap((kind) => {
+    const probe = probes[kind]
+    const nodes = run.recovery.baseline?.get(probe?.f ?? '') ?? 0
+    return probe === undefined || nodes === 0 ? [] : [{ probe, nodes, about: 'node' }]
+  })
+}
+
+/** Returns the demands that these final reads have left open. */
+export function missedReadDemands(run: Run, { f, copies, unanswered }: ReadResult): readonly Demand[] {
+  const nodes = nodesForEachKey(run, f)
+  const failed = nodes > 1 ? copies.filter(({ failure }) => failure?.kind !== 'no-reader') : []
+  const missed = new Set([...unanswered, ...failed.flatMap(({ pending }) => [...pending])])
+  if (missed.size === 0 || run.mode.data?.mayWait?.includes(f)) return []
+  const served = new Set(dataOperations(run).flatMap(({ outcome, key }) => (outcome === 'ok' ? [key] : [])))
+  const keys = [...missed].filter((key) => served.has(key)).slice(0, MAX_KEYS)
+  return keys.map((key) => ({ probe: probeOf(run, f, key, null), nodes, about: 'key' }))
+}
+
+/**
+ * Returns a demand for each request that was the last of its operation and key and got no service, and then a write for each other key.
+ * A `put` writes the value that the key has, so that a resumed run finds the data that the history shows.
+ */
+export function keyDemands(run: Run, isChaos: boolean): readonly Demand[] {
+  const operations = dataOperations(run)
+  const required = requiredOperations(run, operations)
+  const latest = new Map(operations.filter(({ f }) => required.includes(f)).map((one) => [`${one.f} ${one.key}`, one]))
+  const values = currentValues(operations)
+  const served = new Set(operations.flatMap(({ outcome, key }) => (outcome === 'ok' ? [key] : [])))
+  const promised = mustAnswerOf(run)
+  const mayChangeData = isChaos || (run.mode.driver !== undefined && !keepsData(run.settings))
+  const writers = Math.max(nodesForEachKey(run, 'put'), writersBeforeFaults(run, operations))
+  const failedFirst = [...latest.values()].sort((a, b) => Number(a.outcome === 'ok') - Number(b.outcome === 'ok'))
+  const demands = failedFirst.flatMap(({ f, key, outcome, invoke }): Demand[] => {
+    if (key === null || !(served.has(key) || promised.includes(f))) return []
+    const nodes = f === 'put' ? writers : nodesForEachKey(run, f)
+    const current = f === 'put' ? values.get(key) : undefined
+    if (current !== undefined) return [{ probe: probeOf(run, f, key, current), nodes, about: 'key' }]
+    const isRepeated = f === 'get' ? outcome !== 'ok' : mayChangeData && (outcome !== 'ok' || f !== 'del')
+    return isRepeated ? [{ probe: probeOf(run, f, key, typeof invoke.value === 'string' ? invoke.value : null), nodes, about: 'key' }] : []
+  })
+  return demands.slice(0, MAX_KEYS)
+}
+
+function probeOf({ mode }: Run, f: string, key: string, value: string | null): Probe {
+  const options = f === 'get' ? mode.data?.finalReads?.options : undefined
+  return { f, key, value, ...(options !== undefined && { options }) }
+}
+
+function dataOperations({ history }: Run): readonly HistoryOperation[] {
+  return pairOperations(history.settle()).filter(({ invoke }) => invoke.about === undefined && invoke.txn === undefined)
+}
+
+function mustAnswerOf({ mode, settings, cluster }: Run): readonly string[] {
+  return mode.chaos?.(settings, cluster.ids.length).mustAnswer?.operations ?? []
+}
+
+/** Unless the mode promises an answer, an operation must have been served twice for one key, since a store may accept only the first. */
+function requiredOperations(run: Run, operations: readonly HistoryOperation[]): readonly string[] {
+  const isRepeatable = (f: string): boolean => {
+    const keys = operations.filter((one) => one.f === f && one.outcome === 'ok').map(({ key }) => key)
+    return new Set(keys).size < keys.length || (run.recovery.baseline?.get(f) ?? 0) > 0
+  }
+  const promised = mustAnswerOf(run)
+  return ALWAYS_SERVED.filter((f) => run.mode.data?.mayWait?.includes(f) !== true && (promised.includes(f) || isRepeatable(f)))
+}
+
+/** Returns the value of each key whose last served operation is a final read. */
+function currentValues(operations: readonly HistoryOperation[]): ReadonlyMap<string | null, string> {
+  const values = new Map<string | null, string>()
+  for (const { f, key, outcome, invoke, completion } of operations) {
+    if (outcome !== 'ok') continue
+    if (f === 'get' && isFinalRead(invoke) && typeof completion?.value === 'string') values.set(key, completion.value)
+    else values.delete(key)
+  }
+  return values
+}
+
+/** If only some nodes served the lab's own key, the others may hold other keys, so one node is enough. */
+function nodesForEachKey({ recovery, options }: Run, f: string): number {
+  return recovery.baseline?.get(f) === options.nodes ? options.nodes : 1
+}
+
+/** A protocol's baseline has no write, so the history must tell. An operation of its own may have moved the leader. */
+function writersBeforeFaults({ mode, history }: Run, operations: readonly HistoryOperation[]): number {
+  if (mode.driver !== undefined || mode.data?.finalReads?.nodes !== 'all') return 1
+  const firstOwn = pairOperations(history.settle()).find(({ invoke }) => invoke.about !== undefined)
+  const endNs = Math.min(history.recorder.faults()[0]?.time ?? 0, firstOwn?.invoke.time ?? Number.POSITIVE_INFINITY)
+  const acknowledged = operations.flatMap(({ f, outcome, completion }) => (f === 'put' && outcome === 'ok' ? (completion ?? []) : []))
+  return new Set(acknowledged.flatMap(({ time, node }) => (time < endNs ? (node ?? []) : []))).size
+}
