@@ -77,11 +77,11 @@ function mustAnswerOf({ mode, settings, cluster }: Run): readonly string[] {
   return mode.chaos?.(settings, cluster.ids.length).mustAnswer?.operations ?? []
 }
 
-/** Unless the mode promises an answer, an operation must have been served twice for one key, since a store may accept only the first. */
+/** A user's store may accept only the first write of a key. So it must have promised an answer, or have served the operation twice. */
 function requiredOperations(run: Run, operations: readonly HistoryOperation[]): readonly string[] {
   const isRepeatable = (f: string): boolean => {
     const keys = operations.filter((one) => one.f === f && one.outcome === 'ok').map(({ key }) => key)
-    return new Set(keys).size < keys.length || (run.recovery.baseline?.get(f) ?? 0) > 0
+    return run.mode.source === undefined || new Set(keys).size < keys.length || (run.recovery.baseline?.get(f) ?? 0) > 0
   }
   const promised = mustAnswerOf(run)
   return ALWAYS_SERVED.filter((f) => run.mode.data?.mayWait?.includes(f) !== true && (promised.includes(f) || isRepeatable(f)))

@@ -26,9 +26,8 @@ export async function awaitRecovery(run: Run, demands: readonly Demand[], fromNs
   const wait = new RecoveryWait(run, fromNs)
   const queue = demands.values()
   const work = async (client: EndpointId): Promise<boolean> => {
-    let areAllServed = true
-    for (const demand of queue) if (!(await wait.until(client, demand))) areAllServed = false
-    return areAllServed
+    for (const demand of queue) if (!(await wait.until(client, demand))) return false
+    return true
   }
   return (await Promise.all(finalReadClients.map(work))).every(Boolean)
 }
