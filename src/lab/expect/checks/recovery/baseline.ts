@@ -2,7 +2,7 @@
  * Counts the nodes that serve before a lab's first fault. A node that refuses by design gives the same kind of answer as a broken one, so
  * only this comparison tells them apart. It is a count and not a list, because a role such as the leader's may move to another node.
  */
-import { PROBE_TIMEOUT_MS } from '../../../../cluster/health/health-probe.ts'
+import type { EndpointId } from '../../../../protocol/machine.ts'
 import { withNestedCommands } from '../../../language/command-ast-queries.ts'
 import { hasEffect } from '../../../language/command-effect.ts'
 import type { LabRun } from '../../../language/lab-file/lab-file-types.ts'
@@ -13,6 +13,8 @@ import { countWorking, nodeProbesOf, type Probe, type ProbeAnswer, sendProbe } f
 /** How long a new service is asked again while no node serves, since its health probe may succeed before its first election. */
 const START_MS = 5_000
 const PAUSE_MS = 100
+/** A protocol's followers may ignore reads, and each lab then begins this much later. */
+const PROTOCOL_TIMEOUT_MS = 250
 
 /** Whether the lab has a command after which the cluster must recover. `restart` is a repair that also stops a running node. */
 function needsBaseline({ parts, challenge }: LabRun): boolean {
@@ -30,7 +32,7 @@ export async function takeBaseline(run: Run, labRun: LabRun, signal: AbortSignal
   const { read, write } = nodeProbesOf(run.mode)
   if ((read === undefined && write === undefined) || !needsBaseline(labRun)) return
   if (run.mode.driver === undefined) {
-    if (read !== undefined) void countBesideLab(run, read, baseline).catch(() => {})
+    if (read !== undefined) baseline.set(read.f, countWorking(await askAll(run, read, run.cluster.ids, PROTOCOL_TIMEOUT_MS)))
     return
   }
   const endMs = run.clock.nowMs() + START_MS * run.options.patience
@@ -56,16 +58,6 @@ export async function takeBaseline(run: Run, labRun: LabRun, signal: AbortSignal
   if (write !== undefined && run.mode.operations.includes('del')) await askAll(run, { ...write, f: 'del', value: null }, nodes)
 }
 
-/** A protocol's followers may ignore a read, and a wait for them would delay the lab. So the answers count as they arrive. */
-async function countBesideLab(run: Run, read: Probe, baseline: Map<string, number>): Promise<void> {
-  const answers: ProbeAnswer[] = []
-  const ask = async (node: string, at: number): Promise<void> => {
-    answers.push(await sendProbe(run, clientAt(at), read, node, PROBE_TIMEOUT_MS))
-    if (run.lastFault === null && run.chaos === null) baseline.set(read.f, countWorking(answers))
-  }
-  await Promise.all(run.cluster.ids.map(ask))
-}
-
-function askAll(run: Run, probe: Probe, nodes: readonly string[]): Promise<ProbeAnswer[]> {
-  return Promise.all(nodes.map((node, at) => sendProbe(run, clientAt(at), probe, node)))
+function askAll(run: Run, probe: Probe, nodes: readonly EndpointId[], timeoutMs?: number): Promise<ProbeAnswer[]> {
+  return Promise.all(nodes.map((node, at) => sendProbe(run, clientAt(at), probe, node, timeoutMs)))
 }

@@ -83,14 +83,15 @@ class RecoveryWait {
     return answers
   }
 
-  /** The client of a protocol or of a built-in mode finds a node that serves. That of a service sends to the node that the lab names. */
+  /** Returns the live nodes, the leader first. Where one node is enough, the mode's client may know best which one serves. */
   #targets({ nodes }: Demand): readonly ReadTarget[] {
     const run = this.#run
-    const isService = run.mode.source !== undefined && run.mode.driver !== undefined
-    if (nodes <= 1 && !isService) return [undefined]
-    const live = run.views().flatMap(({ id, state }) => (state === 'live' ? [id] : []))
     const { leader } = run.summary()
-    return live.sort((a, b) => Number(b === leader) - Number(a === leader))
+    const live = run.views().flatMap(({ id, state }) => (state === 'live' ? [id] : []))
+    live.sort((a, b) => Number(b === leader) - Number(a === leader))
+    const isService = run.mode.source !== undefined && run.mode.driver !== undefined
+    if (nodes > 1 || isService) return live
+    return run.mode.data?.finalReads?.nodes === 'all' ? [undefined, ...live] : [undefined]
   }
 
   #notRecovered(demand: Demand, answers: readonly ProbeAnswer[]): Verdict {
