@@ -32,6 +32,7 @@ check: [nothing-lost, linearizable]                       # others: set, set-ful
 # version: [my-server, --version]                         # its first line goes into the results
 # survives: [powercut, damage]                            # the further faults that `splitbrain chaos` may use
 # failover-time: 15s                                      # its time to react to a silent node; else `chaos` measures it
+# recovery-time: 2m                                       # how long a node or key may refuse after a fault; default: 60s
 # chaos: { rate: 500/s, length: 1m }                      # also: faults, clients, keys
 # env: { LOG_LEVEL: debug }
 # files:                                                  # written into an empty {dir}

@@ -76,6 +76,7 @@ describe('the parser of service files', () => {
     ['chaos: { rate: 4/s }', /^3: chaos\.rate takes/],
     ['chaos: { length: 1h }', /^3: chaos\.length takes/],
     ['failover-time: 60', /^3: .*failover-time/],
+    ['recovery-time: soon', /^3: .*recovery-time/],
     ['failover-time: 1h', /^3: .*failover-time/],
     ['chaos: { faults: [] }', /^3: chaos\.faults/],
     ['chaos: { damaged-files: ../a }', /^3: chaos\.damaged-files takes/],

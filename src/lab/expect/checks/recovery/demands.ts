@@ -1,7 +1,6 @@
 /** Derives what a cluster must serve after its faults, from what it served before. */
 import { isFinalRead } from '../../../../history/final-reads.ts'
 import { type HistoryOperation, pairOperations } from '../../../../history/operation-pairing.ts'
-import { keepsData } from '../../../../modes/servers/settings.ts'
 import type { Run } from '../../../run/run.ts'
 import type { ReadResult } from '../final-read-rounds.ts'
 import { nodeProbesOf, type Probe } from './probes.ts'
@@ -50,7 +49,7 @@ export function keyDemands(run: Run, isChaos: boolean): readonly Demand[] {
   const values = currentValues(operations)
   const served = new Set(operations.flatMap(({ outcome, key }) => (outcome === 'ok' ? [key] : [])))
   const promised = mustAnswerOf(run)
-  const mayChangeData = isChaos || (run.mode.driver !== undefined && !keepsData(run.settings))
+  const mayChangeData = isChaos || (run.mode.driver !== undefined && run.settings['keep-data'] !== 'on')
   const writers = Math.max(nodesForEachKey(run, 'put'), writersBeforeFaults(run, operations))
   const failedFirst = [...latest.values()].sort((a, b) => Number(a.outcome === 'ok') - Number(b.outcome === 'ok'))
   const demands = failedFirst.flatMap(({ f, key, outcome, invoke }): Demand[] => {
