@@ -35,10 +35,12 @@ export interface OpenLabOptions {
   readonly baseDir?: string
   /** Whether `splitbrain top` may attach to the lab, over a socket in the user's state folder. Default true; never to a simulated lab. */
   readonly attach?: boolean
-  /** Closes the lab when aborted. */
+  /** Closes the lab when aborted, without its final checks. */
   readonly signal?: StopSignal
-  /** Whether warnings are errors: a call with an unknown option throws, and `close` rejects if the lab has a warning. Default false. */
+  /** Whether `close` rejects if the lab has a warning. Default true. */
   readonly strict?: boolean
+  /** `none`: `reset` and `close` do not undo the faults and run the mode's final checks, as with `checks: none` in a lab file. */
+  readonly checks?: 'none'
 }
 
 /** Marks a result as that of a simulated computer. Its times are virtual. */
@@ -51,7 +53,7 @@ export interface Simulation {
 
 /** Says that a lab tested less than it seems to. */
 export interface LabWarning {
-  /** Such as `unknown-option` or `fault-never-struck`. A later version may add codes, but renames none. */
+  /** Such as `fault-never-struck`. */
   readonly code: string
   readonly message: string
 }
@@ -64,7 +66,7 @@ export interface Exercised {
   readonly succeeded: { readonly before: number; readonly during: number; readonly after: number }
 }
 
-/** The error of `close` in a strict lab that has a warning, or an `always` rule that could not be judged. */
+/** The error of `close` in a strict lab that has a warning, and in any lab with a rule, or a claim behind `do`, that is undecided. */
 export interface NoVerdict extends Error {
   readonly code: 'unknown'
   readonly warnings: readonly LabWarning[]
@@ -239,7 +241,7 @@ export interface CheckHistoryOptions {
   readonly assume?: readonly string[]
   /** For `bank`: the sum of all accounts. Default: that of a read before all transfers. */
   readonly total?: number | string
-  /** Whether an unknown option is an error instead of a process warning. Default false. */
+  /** Has no effect, because the check of a history gives no warnings. */
   readonly strict?: boolean
 }
 
@@ -332,7 +334,7 @@ export interface LabClient {
   resolve(key: string, value: string | number | null, options?: OperationOptions): Promise<Answer>
 }
 
-/** The error that `expect` throws when an expectation does not hold, and `close` when an `always` rule was violated. */
+/** The error that `expect` throws when an expectation does not hold, and `close` when the lab has proved a violation. */
 export declare class LabFailure extends Error {
   constructor(expected: string, actual: string, events?: readonly LabEvent[], reportPath?: string, simulated?: Simulation)
   readonly code: 'expectation'
@@ -360,7 +362,7 @@ export interface LabHandle extends AsyncDisposable {
   readonly folder: string
   /** The warnings so far, complete after `close`. Each is also emitted as a process warning, which Node prints. */
   readonly warnings: readonly LabWarning[]
-  /** Runs one command of the lab language. Throws only on a syntax error. */
+  /** Runs one command of the lab language. Throws only on a syntax error. If it is an `expect` or `check` that fails, `close` rejects. */
   do(line: string): Promise<Answer>
   /** Throws LabFailure unless the expectation holds: `expect('degraded within 2s')`. */
   expect(expectation: string): Promise<void>
@@ -386,8 +388,8 @@ export interface LabHandle extends AsyncDisposable {
    */
   on(name: 'event' | 'health' | 'fault', listener: (event: LabEvent) => void): () => void
   /**
-   * Stops the nodes. Then rejects with LabFailure if an `always` rule was violated, or with NoVerdict if the lab is strict and has a
-   * warning. Only the first call rejects for these reasons.
+   * Makes the final checks, and stops the nodes. Then rejects with LabFailure if a rule, a final check or a claim behind `do` has failed,
+   * or else with NoVerdict if something is undecided. Only the first call rejects for these reasons.
    */
   close(): Promise<void>
 }

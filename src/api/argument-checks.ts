@@ -1,5 +1,8 @@
 /** Checks the arguments of the TypeScript API at run time, because JavaScript callers and Node's type stripping check no types. */
 
+import { inspect } from 'node:util'
+import { nearestWord } from '../util/nearest-word.ts'
+
 export const PRINTABLE_TYPES: readonly string[] = ['string', 'number', 'bigint', 'boolean']
 
 /** Throws a TypeError for a key or value that would be stored as a text such as `[object Object]` or `undefined`. */
@@ -12,12 +15,27 @@ export function checkOperands(command: string, operands: readonly unknown[]): vo
   }
 }
 
+export function usageError(message: string): TypeError {
+  return Object.assign(new TypeError(message), { code: 'usage' })
+}
+
 /** Throws a TypeError unless `options` is an object whose properties are all among `known`. */
 export function checkOptionNames(method: string, options: unknown, known: readonly string[]): void {
-  if (typeof options !== 'object' || options === null)
-    throw new TypeError(`the options of ${method} must be an object, not ${String(options)}`)
-  const unknown = Object.keys(options).find((name) => !known.includes(name))
-  if (unknown !== undefined) throw new TypeError(`${method} has no option "${unknown}". Available options: ${known.join(', ')}`)
+  if (typeof options !== 'object' || options === null || Array.isArray(options))
+    throw usageError(`the options of ${method} must be an object, not ${inspect(options)}`)
+  for (const name of Object.keys(options)) checkName(`${method} has no option`, name, known)
+}
+
+export function checkName(problem: string, name: string, known: readonly string[]): void {
+  if (known.includes(name)) return
+  const near = nearestWord(name, known)
+  throw usageError(`${problem} "${name}". ${near === undefined ? `Available: ${known.join(', ')}` : `Did you mean "${near}"?`}`)
+}
+
+/** Throws a TypeError for a second argument of a function that takes one. A number is accepted, because `map` and `forEach` pass an index. */
+export function checkNoMoreArguments(method: string, [extra]: readonly unknown[]): void {
+  if (extra !== undefined && typeof extra !== 'number')
+    throw usageError(`${method} takes only one argument, but also got ${inspect(extra)}`)
 }
 
 /** Throws a TypeError unless `options` is an object whose values can be written as text. Undefined stands for an option that is left out. */

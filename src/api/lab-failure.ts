@@ -1,4 +1,4 @@
-/** The error of an expectation or an `always` rule that does not hold. */
+/** The error of an expectation, a rule or a final check that does not hold. */
 import type * as Api from '../api-types.ts'
 import type { FailureReport } from './lab-thread-messages.ts'
 
@@ -23,6 +23,6 @@ export class LabFailure extends Error implements Api.LabFailure {
   }
 }
 
-export function labFailureOf(expected: string, { actual, events, folder, simulated }: FailureReport): LabFailure {
+export function labFailureOf({ expected, actual, events, folder, simulated }: FailureReport): LabFailure {
   return new LabFailure(expected, actual, events, folder, simulated)
 }

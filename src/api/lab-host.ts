@@ -6,11 +6,19 @@ import type { CallerPing } from '../simulated-lab/lock-step.ts'
 import type { HostedLab } from '../simulated-lab/open-simulated.ts'
 import type { ThreadOpenOptions } from './lab-thread-messages.ts'
 
-export async function openHostedLab({ timing, ...request }: ThreadOpenOptions, ping: CallerPing): Promise<HostedLab> {
+export async function openHostedLab({ timing, ...request }: Omit<ThreadOpenOptions, 'checks'>, ping: CallerPing): Promise<HostedLab> {
   if (timing === undefined) return onRealProcesses(await openLabFor({ ...request, course: bundledCourse }))
   return (await import('../simulated-lab/open-simulated.ts')).openLockStepLab(request, timing, ping)
 }
 
 function onRealProcesses(lab: Lab): HostedLab {
-  return { lab, run: (work) => work(), waitForCaller: () => {}, simulation: () => null, onFailure: () => {}, dispose: () => {} }
+  return {
+    lab,
+    findViolations: async (modeChecks) => (await import('../lab/suites/program-checks.ts')).violationsUnknownToProgram(lab, modeChecks),
+    run: (work) => work(),
+    waitForCaller: () => {},
+    simulation: () => null,
+    onFailure: () => {},
+    dispose: () => {},
+  }
 }

@@ -7,15 +7,15 @@ import type { LabWarning } from '../report/warning.ts'
 import type { HostedLab } from '../simulated-lab/open-simulated.ts'
 import { inProcessEnvironment } from './in-process-environment.ts'
 import { openHostedLab } from './lab-host.ts'
-import type { Call, FailureReport, FromLabThread, LabThreadMethods, ToLabThread } from './lab-thread-messages.ts'
+import { failureReport, LabJudge } from './lab-judge.ts'
+import type { Call, FromLabThread, LabThreadMethods, ToLabThread } from './lab-thread-messages.ts'
 
-const FAILURE_EVENTS = 20
 const IDLE_NOTE_MS = 20_000
 
 interface OpenedLab extends HostedLab {
   /** The source of the pauses between the attempts of a transaction. */
   readonly backoff: Random
-  readonly ending: { violated: FailureReport | null; readonly undecided: string[] }
+  readonly judge: LabJudge
   readonly postedWarnings: Set<LabWarning>
 }
 
@@ -74,10 +74,6 @@ function readFrom<T>(id: number, read: (host: HostedLab) => T): T {
   return read(host)
 }
 
-function failureReport({ lab, simulation }: HostedLab, actual: string): FailureReport {
-  return { actual, events: lab.run.events.recent(FAILURE_EVENTS), folder: lab.folder, simulated: simulation() ?? undefined }
-}
-
 /** Called before each reply, so that the caller has a command's warnings when it gets the answer. */
 function postNewWarnings(): void {
   for (const [id, { lab, postedWarnings }] of labs) {
@@ -98,30 +94,30 @@ function transactionOf(lab: Lab, client: string): number {
 }
 
 const methods: LabThreadMethods = {
-  async open(id, options) {
+  async open(id, { checks, ...options }) {
     const host = await openHostedLab(options, pingCaller)
     const { lab } = host
-    const ending: OpenedLab['ending'] = { violated: null, undecided: [] }
-    labs.set(id, { ...host, ending, postedWarnings: new Set(), backoff: seededRandom(`${lab.run.options.seed}/backoff`) })
-    // The events tell of every rule, even one that a `reset` has since removed.
-    lab.on('event', ({ type, failed, undecided, text = type }) => {
-      if (type !== 'always' || failed !== true) return
-      if (undecided === true) ending.undecided.push(text)
-      else ending.violated ??= failureReport(host, text)
-    })
+    const judge = new LabJudge(host, { modeChecks: checks !== 'none' })
+    labs.set(id, { ...host, judge, postedWarnings: new Set(), backoff: seededRandom(`${lab.run.options.seed}/backoff`) })
     // A lab also closes itself, when a `reset` fails.
     const onClosed = (): void => {
       postNewWarnings()
-      post({ type: 'closed', lab: id, ending })
+      post({ type: 'closed', lab: id, ending: judge.ending })
     }
     lab.stopped.addEventListener('abort', () => void host.run(() => lab.close()).then(onClosed, onClosed), { once: true })
     host.onFailure(onClosed)
   },
   ready: (id) => runOn(id, (lab) => lab.ready().then(() => lab.folder)),
   do: (id, line) => runOn(id, (lab) => lab.do(line, { blocksInput: true })),
+  command: (id, line) =>
+    runOn(id, async (lab) => {
+      const answer = await lab.do(line, { blocksInput: true })
+      openedLabOf(id).judge.onAnswer(line, answer)
+      return answer
+    }),
   async expect(id, expectation) {
     const { status, text } = await runOn(id, (lab) => lab.expect(expectation))
-    return status === 'ok' ? null : failureReport(openedLabOf(id), text ?? status)
+    return status === 'ok' ? null : failureReport(openedLabOf(id), expectation, text ?? status)
   },
   async check(id, name, isFinal) {
     const verdict = await runOn(id, (lab) => (isFinal ? lab.finalCheck(name) : lab.check(name)))
@@ -141,7 +137,8 @@ const methods: LabThreadMethods = {
   subscribe(id, subscription, name) {
     const host = openedLabOf(id)
     const unsubscribe = host.lab.on('event', (event) => {
-      if (name !== 'event' && event.type !== name) return
+      // A listener that reacts with commands would disturb the final checks.
+      if (host.judge.isEnding || (name !== 'event' && event.type !== name)) return
       post({ type: 'event', subscription, event })
       host.waitForCaller()
     })
@@ -152,10 +149,11 @@ const methods: LabThreadMethods = {
     subscriptions.delete(subscription)
   },
   async close(id) {
-    const { lab, ending, run } = openedLabOf(id)
-    await run(() => lab.close())
-    return ending
+    const { lab, judge, run } = openedLabOf(id)
+    await run(() => judge.checkLastCluster().finally(() => lab.close()))
+    return judge.ending
   },
+  abort: (id) => runOn(id, (lab) => lab.close()),
   forget(id) {
     labs.get(id)?.dispose()
     labs.delete(id)

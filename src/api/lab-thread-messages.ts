@@ -3,6 +3,7 @@ import type { Answer, Exercised, LabEvent, LabWarning, Simulation, Verdict } fro
 import type { CheckedOpenOptions } from './open-options.ts'
 
 export interface FailureReport {
+  readonly expected: string
   readonly actual: string
   readonly events: readonly LabEvent[]
   readonly folder: string
@@ -12,11 +13,11 @@ export interface FailureReport {
 /** The lab is simulated if, and only if, it has a `timing`. */
 export type ThreadOpenOptions = Omit<CheckedOpenOptions, 'signal' | 'simulated'>
 
-/** What became of a lab's `always` rules. */
+/** What became of a lab's rules, its final checks, and the claims that it was given with `do`. */
 export interface LabEnding {
   /** The first violation, or null if there was none. */
   readonly violated: FailureReport | null
-  /** A sentence for each rule that could not be judged. */
+  /** A sentence for each rule or claim that could not be judged. */
   readonly undecided: readonly string[]
 }
 
@@ -25,7 +26,10 @@ export interface LabThreadMethods {
   open(lab: number, options: ThreadOpenOptions): Promise<void>
   /** Resolves to the run folder when commands may start. */
   ready(lab: number): Promise<string>
+  /** Runs an operation of a client. */
   do(lab: number, line: string): Promise<Answer>
+  /** Runs any line. Its answer counts towards the lab's verdict. */
+  command(lab: number, line: string): Promise<Answer>
   /** Resolves to null if the expectation holds. */
   expect(lab: number, expectation: string): Promise<FailureReport | null>
   check(lab: number, name: string, isFinal: boolean): Promise<Verdict>
@@ -40,7 +44,10 @@ export interface LabThreadMethods {
   pause(lab: number, maxMs: number): Promise<void>
   subscribe(lab: number, subscription: number, name: string): void
   unsubscribe(subscription: number): void
+  /** Makes the final checks, and closes the lab. */
   close(lab: number): Promise<LabEnding>
+  /** Closes the lab at once. */
+  abort(lab: number): Promise<void>
   /** Frees a lab to which the caller has no reference any more. */
   forget(lab: number): void
   /** Runs the thread's exit handlers, which kill all nodes, and then sets `exited[0]` to 1. */

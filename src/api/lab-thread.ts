@@ -60,7 +60,7 @@ export class LabThread {
   /** Opens a lab. The thread keeps it, even after it has closed, for as long as the returned object is referenced. */
   async open({ signal, ...options }: CheckedOpenOptions, verdict: LabVerdict): Promise<{ readonly id: number; readonly folder: string }> {
     const id = ++this.#lastId
-    const close = (): void => this.#notify('close', id)
+    const close = (): void => this.#notify('abort', id)
     await this.call('open', id, options)
     // The signal may outlive many labs, so its listener is removed when this one closes.
     this.#open.set(id, { verdict, onClosed: () => signal?.removeEventListener('abort', close) })

@@ -1,6 +1,5 @@
 /** Decides whether a lab of the TypeScript API has failed when it closes, and makes sure that the caller learns of it. */
 import type * as Api from '../api-types.ts'
-import type { WarningLog } from './api-warnings.ts'
 import { labFailureOf } from './lab-failure.ts'
 import type { LabEnding } from './lab-thread-messages.ts'
 
@@ -13,22 +12,24 @@ function reportAtExit(): void {
 }
 
 export class LabVerdict {
-  readonly #log: WarningLog
+  readonly warnings: Api.LabWarning[] = []
+  readonly #isStrict: boolean
   #hasEnded = false
   #failure: Error | null = null
 
-  constructor(log: WarningLog) {
-    this.#log = log
+  constructor({ strict }: { readonly strict: boolean }) {
+    this.#isStrict = strict
   }
 
   onWarning(warning: Api.LabWarning): void {
-    this.#log.add(warning)
+    this.warnings.push(warning)
+    process.emitWarning(warning.message, { type: 'SplitbrainWarning', code: warning.code })
   }
 
   onEnd(ending: LabEnding): void {
     if (this.#hasEnded) return
     this.#hasEnded = true
-    this.#failure = failureOf(ending, this.#log)
+    this.#failure = failureOf(ending, this.warnings, this.#isStrict)
     if (this.#failure === null) return
     unreported.add(this.#failure)
     if (!process.listeners('exit').includes(reportAtExit)) process.on('exit', reportAtExit)
@@ -40,10 +41,10 @@ export class LabVerdict {
   }
 }
 
-function failureOf({ violated, undecided }: LabEnding, { strict, warnings }: WarningLog): Error | null {
-  if (violated !== null) return labFailureOf('every "always" rule to hold', violated)
-  const reasons = [...undecided, ...warnings.map(({ message }) => message)]
-  if (!strict || reasons.length === 0) return null
-  const message = ['the strict lab has no verdict:', ...reasons].join('\n  ')
+function failureOf({ violated, undecided }: LabEnding, warnings: readonly Api.LabWarning[], isStrict: boolean): Error | null {
+  if (violated !== null) return labFailureOf(violated)
+  const reasons = [...undecided, ...(isStrict ? warnings.map(({ message }) => message) : [])]
+  if (reasons.length === 0) return null
+  const message = ['the lab has no verdict:', ...reasons].join('\n  ')
   return Object.assign(new Error(message), { code: 'unknown' as const, warnings: [...warnings] }) satisfies Api.NoVerdict
 }

@@ -1,8 +1,8 @@
-/** Checks the values of the options of `openLab`, before any thread or process starts. */
+/** Checks the options of `openLab`, before any thread or process starts. */
 import { inspect } from 'node:util'
 import type { OpenLabOptions } from '../api-types.ts'
 import { DEFAULT_TIMING, isTiming, MAX_TIMING } from '../protocol/timing-seed.ts'
-import { PRINTABLE_TYPES } from './argument-checks.ts'
+import { checkOptionNames, PRINTABLE_TYPES, usageError } from './argument-checks.ts'
 
 /** The options of `openLab`, with each setting as its text. */
 export type CheckedOpenOptions = Omit<OpenLabOptions, 'settings'> & { readonly settings?: Readonly<Record<string, string>> }
@@ -10,12 +10,32 @@ export type CheckedOpenOptions = Omit<OpenLabOptions, 'settings'> & { readonly s
 /** Node's timers overflow at 2^31 ms, which this factor reaches with a timeout of under four minutes. */
 const MAX_PATIENCE = 10_000
 
+const OPTION_NAMES = [
+  'mode',
+  'nodes',
+  'resume',
+  'seed',
+  'simulated',
+  'timing',
+  'settings',
+  'app',
+  'patience',
+  'realTime',
+  'baseDir',
+  'attach',
+  'signal',
+  'strict',
+  'checks',
+] satisfies (keyof OpenLabOptions)[]
+
 /**
- * Returns only the known options, because another property of the caller's object may be impossible to copy to a thread. Throws an error
- * with the code `usage` for a value that cannot work. The lab itself checks the names of modes and the ranges of settings.
+ * Throws an error with the code `usage` for an unknown option, and for a value that cannot work. The lab itself checks the names of modes
+ * and the ranges of settings.
  */
 export function checkedOpenOptions(options: OpenLabOptions): CheckedOpenOptions {
-  const { app, signal } = options
+  checkOptionNames('openLab', options, OPTION_NAMES)
+  const { app, signal, checks } = options
+  if (checks !== undefined && checks !== 'none') throw wrongOption('checks', "'none', or left out", checks)
   if (typeof app === 'function') throw wrongOption('app', 'a command, or an object with "start"', app)
   if ((signal ?? null) !== null && typeof signal?.addEventListener !== 'function') throw wrongOption('signal', 'an AbortSignal', signal)
   for (const name of ['nodes', 'seed'] as const) {
@@ -35,7 +55,8 @@ export function checkedOpenOptions(options: OpenLabOptions): CheckedOpenOptions 
     baseDir: textOf('baseDir', options.baseDir),
     attach: Boolean(options.attach ?? true),
     signal,
-    strict: options.strict,
+    strict: booleanOf('strict', options.strict),
+    checks,
   } as CheckedOpenOptions
 }
 
@@ -72,10 +93,6 @@ function timingOf({ simulated, timing }: { readonly simulated?: unknown; readonl
   if (!isTiming(timing)) throw wrongOption('timing', `a whole number from 0 to ${MAX_TIMING}`, timing)
   if (isSimulated === false) throw usageError('only a simulated lab has a timing. Remove either timing or simulated: false')
   return timing
-}
-
-function usageError(message: string): Error {
-  return Object.assign(new TypeError(message), { code: 'usage' })
 }
 
 function wrongOption(name: string, expected: string, value: unknown): Error {

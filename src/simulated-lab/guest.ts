@@ -5,7 +5,7 @@ import type { SubmissionRunner } from '../course/marking/runs/run-in-one-mode.ts
 import type { Lab } from '../lab/lab.ts'
 import type { LabRequest } from '../lab/open-lab.ts'
 import type { LabTaskOutcome, PortableLabTask } from '../lab/suites/lab-task.ts'
-import type { RunEvent } from '../report/result.ts'
+import type { CheckResult, RunEvent } from '../report/result.ts'
 
 export { setLabComputer } from '../lab/run/host/lab-computer.ts'
 export { observation } from '../runtime/process/run-observer.ts'
@@ -15,6 +15,10 @@ const course = async () => (await import('../course/bundled-course.ts')).bundled
 
 export async function openLab(request: LabRequest): Promise<Lab> {
   return (await import('../lab/open-lab.ts')).openLabFor({ ...request, course: await course() })
+}
+
+export async function violationsUnknownToProgram(lab: Lab, modeChecks: boolean): Promise<readonly CheckResult[]> {
+  return (await import('../lab/suites/program-checks.ts')).violationsUnknownToProgram(lab, modeChecks)
 }
 
 export async function runLab(task: PortableLabTask, report: (event: RunEvent) => void, signal: AbortSignal): Promise<LabTaskOutcome> {

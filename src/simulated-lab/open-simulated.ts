@@ -6,7 +6,7 @@ import type { LabRequest } from '../lab/open-lab.ts'
 import { releaseRunFolder } from '../lab/run/recording/run-folder.ts'
 import { UsageError } from '../lab/usage-error.ts'
 import { DEFAULT_TIMING } from '../protocol/timing-seed.ts'
-import type { Simulation } from '../report/result.ts'
+import type { CheckResult, Simulation } from '../report/result.ts'
 import { type Computer, ComputerFailure } from '../simulated-host/computer.ts'
 import type { Pace } from '../simulated-host/loop-runner.ts'
 import { boot, type SimulatedLab } from './boot.ts'
@@ -19,6 +19,8 @@ export interface HostedLab {
   run<T>(work: () => Promise<T>): Promise<T>
   /** Call this with each message to the caller that is not the result of `run`. */
   waitForCaller(): void
+  /** Makes the final checks on the lab's computer. Call it inside `run`. */
+  findViolations(modeChecks: boolean): Promise<readonly CheckResult[]>
   simulation(): Required<Simulation> | null
   /** Calls the listener if the computer has to stop. All calls then reject with `code: 'environment'`. */
   onFailure(listener: () => void): void
@@ -41,9 +43,11 @@ export async function openLockStepLab(request: LabRequest, timing: number, ping:
   const run = <T>(work: () => Promise<T>): Promise<T> => lockStep.run(work).catch((error: unknown) => Promise.reject(forCaller(error)))
   void computer.failure.then(() => folders.forEach(releaseRunFolder))
   try {
+    const lab = await run(() => guest.openLab(withSeed(request, timing)))
     return {
-      lab: await run(() => guest.openLab(withSeed(request, timing))),
+      lab,
       run,
+      findViolations: (modeChecks) => guest.violationsUnknownToProgram(lab, modeChecks),
       waitForCaller: () => lockStep.waitForCaller(),
       simulation: () => ({ timing, hash: computer.hash }),
       onFailure: (listener) => void computer.failure.then(listener),

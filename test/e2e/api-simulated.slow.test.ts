@@ -113,3 +113,45 @@ test('a lab that needs a part of Node that is not imitated rejects its calls, an
     print([(await errorOf(lab.do('job tasks.mjs files=texts out=out.txt')))?.code, (await errorOf(lab.do('status')))?.code])`)
   expect(codes).toEqual(['environment', 'environment'])
 })
+
+test('a violation that the lab has proved fails close, unless the program has asked for it', async () => {
+  const [outcomes] = await runProgram(`
+    const lose = ['put a 1', 'powercut all lose-all']
+    const lost = [...lose, 'recover']
+    const programs = {
+      failedClaim: [{ strict: false }, [...lost, 'expect nothing-lost']],
+      failedCheck: [{}, [...lost, 'check']],
+      falseClaim: [{}, ['expect leaders = 2']],
+      undecidedClaim: [{ strict: false }, ['expect nothing-lost']],
+      lostAtClose: [{}, lose],
+      lostBeforeReset: [{}, [...lose, 'reset', 'put b 1']],
+      lostAfterOwnCheck: [{}, [...lost, 'expect not nothing-lost', 'reset', ...lose]],
+      stated: [{}, [...lost, 'expect not nothing-lost']],
+      judgedByProgram: [{}, lost, (lab) => lab.check('nothing-lost')],
+      caught: [{}, ['put a 1'], (lab) => errorOf(lab.expect('leaders = 2'))],
+      unchecked: [{ checks: 'none' }, lose],
+      endsWithFault: [{}, ['put a 1', 'kill leader']],
+    }
+    const outcomes = {}
+    for (const [name, [options, lines, end]] of Object.entries(programs)) {
+      const lab = await openLab({ nodes: 3, seed: 1, simulated: true, settings: { sync: 'never' }, ...options })
+      for (const line of lines) await lab.do(line)
+      await end?.(lab)
+      outcomes[name] = (await errorOf(lab.close()))?.code ?? 'passed'
+    }
+    print(outcomes)`)
+  expect(outcomes).toEqual({
+    failedClaim: 'expectation',
+    failedCheck: 'expectation',
+    falseClaim: 'expectation',
+    undecidedClaim: 'unknown',
+    lostAtClose: 'expectation',
+    lostBeforeReset: 'expectation',
+    lostAfterOwnCheck: 'expectation',
+    stated: 'passed',
+    judgedByProgram: 'passed',
+    caught: 'passed',
+    unchecked: 'passed',
+    endsWithFault: 'passed',
+  })
+})

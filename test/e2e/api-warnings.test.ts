@@ -19,34 +19,35 @@ async function runProgram(body: string) {
 
 const VIOLATE = "await lab.do('always failed = 0'); await lab.do('kill n1')"
 
-test('close rejects once if an always rule was violated, and mistakes in a call are warnings', async () => {
-  const { printed, stderr, exitCode } = await runProgram(`
-    const lab = await openLab({ ...options, mod: 'dynamo' })
-    lab.on('faults', () => {})
-    await lab.expect('healthy within 10s', { timeout: '1s' })
-    ${VIOLATE}
-    print([await outcomeOf(lab.close), await outcomeOf(lab.close)])
-    print(lab.warnings.map(({ code }) => code))`)
-  expect(printed).toEqual([['expectation', 'resolved'], Array(3).fill('unknown-option')])
-  expect(stderr).toMatch(/\[unknown-option\].*"mod".*"mode"/)
-  expect(exitCode).toBe(0)
-})
-
-test('a strict lab rejects mistakes in a call, and has no verdict if its fault never struck', async () => {
-  const { printed } = await runProgram(`
-    print(await outcomeOf(() => openLab({ ...options, strict: true, mod: 'dynamo' })))
-    print(await outcomeOf(() => openLab('dynamo', { strict: true })))
-    print(await outcomeOf(() => checkHistory('h.jsonl', { model: 'register', strict: true, consistancy: [] })))
-    const lab = await openLab({ ...options, strict: true })
-    print(await outcomeOf(() => lab.on('faults', () => {})))
-    await lab.do('after 600s kill n1')
-    print([await outcomeOf(lab.close), lab.warnings.map(({ code }) => code)])`)
-  expect(printed).toEqual(['usage', 'usage', 'usage', 'usage', ['unknown', ['fault-never-struck']]])
-})
-
-test('a strict lab without a warning closes quietly, and says what it exercised', { tags: 'deep' }, async () => {
+test('close rejects once if an always rule was violated', async () => {
   const result = await runProgram(`
-    const lab = await openLab({ ...options, strict: true })
+    const lab = await openLab(options)
+    ${VIOLATE}
+    print([await outcomeOf(lab.close), await outcomeOf(lab.close)])`)
+  expect(result).toMatchObject({ printed: [['expectation', 'resolved']], exitCode: 0 })
+})
+
+test('a mistake in a call is an error whatever strict says, and a fault that never struck costs only a strict lab its verdict', async () => {
+  const { printed } = await runProgram(`
+    print(await outcomeOf(() => openLab({ ...options, strict: false, mod: 'dynamo' })))
+    print(await outcomeOf(() => openLab('dynamo')))
+    print(await outcomeOf(() => checkHistory('h.jsonl', { model: 'register', consistancy: [] })))
+    for (const strict of [undefined, false]) {
+      const lab = await openLab({ ...options, strict })
+      const mistakes = [await outcomeOf(() => lab.on('faults', () => {})), await outcomeOf(() => lab.expect('healthy', { timeout: '1s' }))]
+      await lab.do('after 600s kill n1')
+      print([...mistakes, await outcomeOf(lab.close), lab.warnings.map(({ code }) => code)])
+    }`)
+  expect(printed).toEqual([
+    ...Array(3).fill('usage'),
+    ['usage', 'usage', 'unknown', ['fault-never-struck']],
+    ['usage', 'usage', 'resolved', ['fault-never-struck']],
+  ])
+})
+
+test('a lab without a warning closes quietly, and says what it exercised', { tags: 'deep' }, async () => {
+  const result = await runProgram(`
+    const lab = await openLab(options)
     await lab.do('always leaders <= 1')
     for (const line of ['put a 1 timeout=10s', 'kill n1', 'restart n1', 'get a timeout=10s']) await lab.do(line)
     await lab.close()
@@ -67,23 +68,15 @@ test.each([
   expect([exitCode, stderr]).toEqual([1, expect.stringContaining('failed = 0')])
 })
 
-test('a mode in place of the options is a warning', { tags: 'deep' }, async () => {
-  const { printed } = await runProgram(
-    "const lab = await openLab('dynamo'); await lab.close(); print(lab.warnings.map(({ code }) => code))",
-  )
-  expect(printed).toEqual([['unknown-option']])
-})
-
-test('a strict lab has no verdict after an overlooked answer, and the start of a cluster breaks no rule', { tags: 'deep' }, async () => {
+test('a refused fault costs the verdict, and the start of a cluster breaks no rule', { tags: 'deep' }, async () => {
   const { printed } = await runProgram(`
-    const lab = await openLab({ ...options, nodes: 3, settings: {}, strict: true })
+    const lab = await openLab({ ...options, nodes: 3, settings: {} })
     await lab.do('always not unhealthy')
-    await lab.do('expect failed = 2')
-    await lab.do('wake n1')
+    for (const line of ['wake n1', 'kill follower', 'kill last']) print((await lab.do(line)).status)
     lab.do('at 600s kill n1')
     await lab.do('status')
     print([await outcomeOf(lab.close), lab.warnings.map(({ code }) => code)])`)
-  expect(printed).toEqual([['unknown', ['hidden-failure', 'hidden-failure', 'fault-never-struck']]])
+  expect(printed).toEqual(['refused', 'ok', 'refused', ['unknown', ['refused-command', 'fault-never-struck']]])
 })
 
 test('a lab that follows a Maelstrom lab gets no warning from Node', async () => {
