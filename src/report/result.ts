@@ -124,6 +124,8 @@ export type CheckResult = Verdict & {
   readonly passed: boolean
   /** Set if an `invalid` verdict passes only because damage or a bug that the lab injected explains it. */
   readonly excused?: true
+  /** For a check that did not pass before a `reset`: the line of that command. */
+  readonly resetLine?: number | undefined
 }
 
 export interface NamedVerdict {

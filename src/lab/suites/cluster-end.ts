@@ -38,17 +38,27 @@ export async function checkBeforeReset(
   line: number | undefined,
   signal: AbortSignal,
 ): Promise<readonly CheckResult[]> {
+  const checks = await checkEndingCluster(lab, modeChecks, beforeLine(labRun, line), signal)
+  const place = line === undefined ? 'before a reset' : `before the reset in line ${line}`
+  return checks.map((check) => (check.passed ? check : { ...check, why: `${place}: ${check.why}`, resetLine: line }))
+}
+
+/** Makes all final checks but those of the `always` rules. `labRun` must end where the cluster ends. */
+export async function checkEndingCluster(
+  lab: Lab,
+  modeChecks: boolean,
+  labRun: LabRun,
+  signal: AbortSignal,
+): Promise<readonly CheckResult[]> {
   const { session } = lab
   const { elections } = session
   await judgeUnderFaults(lab, signal)
-  const checks = modeChecks ? await checkCluster(lab, beforeLine(labRun, line), signal) : []
-  // A count of elections goes on after the reset, and must not include those of the recovery.
+  const checks = modeChecks ? await checkCluster(lab, labRun, signal) : []
+  // A count of elections goes on after a reset, and must not include those of the recovery.
   session.elections = elections
   if (signal.aborted) return []
   warnIfFaultUnjudged(lab)
-  const place = line === undefined ? 'before a reset' : `before the reset in line ${line}`
-  const all = [...checks, ...(await unreportedViolations(lab, labRun, checks))]
-  return all.map((check) => (check.passed ? check : { ...check, why: `${place}: ${check.why}` }))
+  return [...checks, ...(await unreportedViolations(lab, labRun, checks))]
 }
 
 /** Returns the violations that the lab has proved on this cluster, and that none of the `checks` reports. */
@@ -64,7 +74,9 @@ export async function unreportedViolations(
 }
 
 /** The mode's rules exist to keep its guarantees, so a lab that breaks one of those on purpose may break the rules too. */
-function intendsBrokenRules({ run: { mode, options }, session }: Lab, excusesBug: boolean): boolean {
-  if (options.isChallenge || (excusesBug && options.bug !== 'none')) return true
+function intendsBrokenRules({ run: { mode, options }, session, services }: Lab, excusesBug: boolean): boolean {
+  // A student does not choose the settings that let a rule break, and is judged by the checks of the key.
+  if (options.isChallenge || services.isMarking === true) return true
+  if (excusesBug && options.bug !== 'none') return true
   return [INVARIANTS_CHECK, ...finalChecksOf(mode)].some((name) => session.statedViolations.has(name))
 }

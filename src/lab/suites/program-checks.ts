@@ -5,7 +5,7 @@ import { hasNoRequest } from '../expect/checks/check-runner.ts'
 import { findModeCheck } from '../expect/checks/mode-checks.ts'
 import type { Lab } from '../lab.ts'
 import type { LabRun } from '../language/lab-file/lab-file-types.ts'
-import { checkBeforeReset } from './cluster-end.ts'
+import { checkEndingCluster } from './cluster-end.ts'
 
 /** Returns the violations on the lab's current cluster that the program has not been told of. `modeChecks` is false for `checks: 'none'`. */
 export async function violationsUnknownToProgram(lab: Lab, modeChecks: boolean): Promise<readonly CheckResult[]> {
@@ -20,6 +20,6 @@ export async function violationsUnknownToProgram(lab: Lab, modeChecks: boolean):
   // The history lacks the requests of an application in the program's process, so a recovery of its servers would only take time.
   const hasNothingToRead = run.mode.driver !== undefined && hasNoRequest(run)
   const labRun: LabRun = { mode: run.mode.name, nodes: run.options.nodes, seed: null, settings: run.settings, given: [], parts: [] }
-  const checks = await checkBeforeReset(lab, modeChecks && !isKnownAsBroken && !hasNothingToRead, labRun, undefined, lab.stopped)
+  const checks = await checkEndingCluster(lab, modeChecks && !isKnownAsBroken && !hasNothingToRead, labRun, lab.stopped)
   return checks.filter(({ name, verdict, passed }) => verdict === 'invalid' && !passed && !known.includes(name))
 }

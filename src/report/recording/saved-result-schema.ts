@@ -86,7 +86,13 @@ const verdictFields = {
   cycle: optional(cycle),
   anomalies: optional(list(text)),
 }
-const check = fields<CheckResult>({ ...verdictFields, name: text, passed: boolean, excused: optional(boolean) })
+const check = fields<CheckResult>({
+  ...verdictFields,
+  name: text,
+  passed: boolean,
+  excused: optional(boolean),
+  resetLine: optional(number),
+})
 
 const allowance = fields<Allowance>({ cause: oneOf('warm-up', 'usual', 'slow-link'), fromNs: number, toNs: number, ns: number })
 

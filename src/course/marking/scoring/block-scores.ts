@@ -1,5 +1,6 @@
 /** Converts the results of a lab run into points. Each `lab check` block earns all of its points or none. */
 import { VACUOUS } from '../../../checkers/judgement.ts'
+import { innermostCommand } from '../../../lab/language/command-classification.ts'
 import type { LabBlock } from '../../../lab/language/lab-file/lab-file-types.ts'
 import { hasStrictWarning, statusOfCheck } from '../../../report/exit-codes.ts'
 import { failureLocation, failureSummary } from '../../../report/formats/reporter-phrases.ts'
@@ -59,6 +60,8 @@ interface BlockOutcome {
    * The result of the block that aborted the lab: one with an environment failure, or a failed block that is neither a todo nor a check.
    */
   readonly abortingCase: CaseResult | undefined
+  /** The lines of the lab's `reset` commands in this mode, in order. */
+  readonly resetLines: readonly number[]
 }
 
 /** A reason against the points of a row. */
@@ -84,7 +87,7 @@ function scoreTodo(key: AnswerKey, extracted: ExtractedLab, name: string, suites
   )
   const objections = [
     ...outcomes.flatMap((outcome) => objectionToBlock(outcome, outcomes) ?? objectionOfWarning(outcome, extracted) ?? []),
-    ...suites.flatMap(({ checks }) => checks.flatMap((check) => objectionOfFinalCheck(key, check) ?? [])),
+    ...outcomes.flatMap((outcome) => finalChecksAbout(outcome).flatMap((check) => objectionOfFinalCheck(key, check) ?? [])),
   ]
   const worthByLine = new Map(outcomes.flatMap(({ block: { line, role } }) => (role.kind === 'check' ? [[line, role.points]] : [])))
   const pointsDespite = (against: readonly Objection[]): number => {
@@ -121,11 +124,18 @@ function objectionOfWarning({ block, suite }: BlockOutcome, { origins }: Extract
   return null
 }
 
+/** The checks at the lab's end concern every block, and those before a `reset` only the blocks on the cluster that it replaces. */
+function finalChecksAbout({ block, suite, resetLines }: BlockOutcome): readonly CheckResult[] {
+  const ownResetLine = resetLines.find((line) => line > block.line)
+  return suite.checks.filter(({ resetLine }) => resetLine === undefined || resetLine === ownResetLine)
+}
+
 /** The final checks only guard against harm, so one that had nothing to judge is no objection. */
 function objectionOfFinalCheck({ source }: AnswerKey, check: CheckResult): Objection | null {
   const status = statusOfCheck(check)
   if (status === 'passed' || check.kind === VACUOUS) return null
-  return { why: `${source.file}, at its end: ${check.name}: ${check.verdict}: ${check.why}`, isCertain: status === 'failed' }
+  const place = check.resetLine === undefined ? `${source.file}, at its end` : source.file
+  return { why: `${place}: ${check.name}: ${check.verdict}: ${check.why}`, isCertain: status === 'failed' }
 }
 
 /** Collects the results of one student block and its checks in every mode. Each suite has one case per block, in order. */
@@ -136,9 +146,13 @@ function outcomesOfTodo({ lab }: ExtractedLab, name: string, suites: readonly Su
     const abortingCase = suite.cases.find(
       ({ status }, i) => status === 'environment' || (isFailure(status) && blocks[i]?.role.kind === 'steps'),
     )
+    const steps = blocks.flatMap((block) => block.steps)
+    const resetLines = steps.flatMap(({ line, command }) => (innermostCommand(command).name === 'reset' ? line : []))
     return blocks.flatMap((block, i) => {
       const result = suite.cases[i]
-      return block.role.kind !== 'steps' && block.role.name === name && result !== undefined ? [{ block, result, suite, abortingCase }] : []
+      return block.role.kind !== 'steps' && block.role.name === name && result !== undefined
+        ? [{ block, result, suite, abortingCase, resetLines }]
+        : []
     })
   })
 }

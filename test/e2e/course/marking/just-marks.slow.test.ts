@@ -10,13 +10,16 @@ const keyOf = (body: string, ...front: string[]): string => keyText(body, 'nodes
 const todo = (...lines: string[]): string => fence('lab todo it', ...lines)
 const check = (...lines: string[]): string => fence('lab check it points=2', ...lines)
 
-/** `marks` has each student's points and result. */
+/** `marks` has each student's points and result, and `rows` the student, block and points of each row. */
 async function mark(files: Record<string, string>, key = 'key.md') {
   const args = ['mark', 'class', '--key', key, '--csv', '-', '--separator', 'tab', '--seeds', '1']
   const { code, out, err } = await runBuilt(key === 'key.md' ? args : args.slice(0, -2), '', papers(files))
-  const rows = out.split('\r\n').slice(1, -1)
-  const marks = Object.fromEntries(rows.map((row) => row.split('\t')).map((cells) => [cells[0], [cells[2], cells[7]]]))
-  return { code, marks, err }
+  const table = out
+    .split('\r\n')
+    .slice(1, -1)
+    .map((row) => row.split('\t'))
+  const marks = Object.fromEntries(table.map((cells) => [cells[0], [cells[2], cells[7]]]))
+  return { code, marks, rows: table.map((cells) => cells.slice(0, 3).join(' ')), err }
 }
 
 test('a final check that had nothing to judge, and a warning about an own command, cost no points', async () => {
@@ -44,8 +47,25 @@ test('an undecided check leaves the row to the teacher, unless the points are lo
 
 test('a final check that cannot read the data leaves the row to the teacher', async () => {
   const key = keyOf(fence('lab', '> put a 1') + todo('> kill all') + check('> expect failed = 3'))
-  const { marks, err } = await mark({ 'key.md': key, 'class/ada.md': todo('> wipe all', '> kill all') })
+  const { marks, err } = await mark({ 'key.md': key, 'class/ada.md': todo('> wipe all') })
   expect([marks, err]).toEqual([{ ada: ['', 'not marked'] }, expect.stringContaining('nothing-lost')])
+})
+
+test('a write that is lost before a reset costs only the task on that cluster', async () => {
+  const next = fence('lab todo next', '> put b 1')
+  const rest = check('> expect faults = 1') + fence('lab', '> reset') + next + fence('lab check next', '> get b', '1')
+  const { rows } = await mark({
+    'key.md': keyOf(fence('lab', '> put a 1') + todo('> kill follower') + rest, 'sync: never'),
+    'class/ada.md': todo('> powercut all lose-all') + next,
+  })
+  expect(rows).toEqual(['ada it 0', 'ada next 1'])
+})
+
+test('a rule that the task breaks costs no points', async () => {
+  const lose = todo('> powercut all lose-all', '> recover')
+  const body = fence('lab', '> put a 1') + lose + check('> get a', 'none')
+  const { rows } = await mark({ 'key.md': keyOf(body, 'sync: never', 'checks: none', 'seed: 1'), 'class/ada.md': lose })
+  expect(rows).toEqual(['ada it 2'])
 })
 
 test.each([
@@ -53,7 +73,7 @@ test.each([
   ['holds before the task', todo('> kill leader') + check('> expect leaders = 1 within 5s')],
   ['reads what the key has written', fence('lab', '> put a 1') + todo('> put a 1') + check('> get a', '1')],
 ])('a key whose check %s is refused', async (_, body) => {
-  expect(await mark({ 'key.md': keyOf(body), 'class/bob.md': todo('> status') })).toMatchObject({ code: 2, marks: {} })
+  expect(await mark({ 'key.md': keyOf(body), 'class/bob.md': todo('> status') })).toMatchObject({ code: 2, rows: [] })
 })
 
 test('no autograder is made from such a key', async () => {
