@@ -13,7 +13,7 @@ const RELEASES = join(ROOT, 'test', 'fixtures', 'releases')
 const CALM = { reducedMotion: 'reduce' } as const
 const fileOf = (release: string): string => join(RELEASES, release, 'stored', 'page.json')
 const releases = readdirSync(RELEASES).filter((release) => existsSync(fileOf(release)))
-/** The first release with a page, and the latest one. */
+/** The first release with a page, and the latest one that stored an unfinished lesson. */
 const IN_CI = ['92cc8804', '840f1d07']
 /** This lesson has other rows and headings than in 0.7.0. Its stored run waits at this task, after commands of the same names. */
 const REWRITTEN = { lesson: 'sharded/table-dead-server', task: 'kill n2' }
