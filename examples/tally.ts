@@ -1,13 +1,15 @@
 /** A tally without replication, which shows the commands that a protocol can add to the prompt (docs/reference/protocol-api.md). */
-import { type Me, protocol } from 'splitbrain/protocol'
+import { type HistoryEntry, type Me, protocol } from 'splitbrain/protocol'
 
 const p = protocol()
+
+const sumOf = (amounts: readonly number[]): number => amounts.reduce((sum, amount) => sum + amount, 0)
 
 const state = { disk: { total: 0 } }
 const server = p.role(state, {
   request(me, op) {
     const { amounts = [], times = 1, dry = false } = op.args as { amounts?: number[]; times?: number; dry?: boolean }
-    const total = me.disk.total + times * amounts.reduce((sum, amount) => sum + amount, 0)
+    const total = me.disk.total + times * sumOf(amounts)
     if (!dry) me.disk.total = total
     me.ok(op, me.lie === 'inflate' ? total + Number(me.lieArgument ?? 1) : total, `counted by ${me.id}`)
   },
@@ -36,6 +38,13 @@ export default p.define({
     total: { readOnly: true },
   },
   probe: { f: 'total' },
+  history: {
+    'a total includes the amounts of its count'(ops) {
+      const amountsOf = ({ args }: HistoryEntry): number[] => (args?.amounts ?? []) as number[]
+      if (ops.flatMap(amountsOf).some((amount) => amount < 0)) return true
+      return ops.every((op) => op.outcome !== 'ok' || Number(op.result) >= sumOf(amountsOf(op)))
+    },
+  },
   queries: {
     tallies: {
       help: "prints the servers' tallies",

@@ -5,7 +5,7 @@ type Counts = Record<string, number>
 const p = protocol<{ type: 'counts'; counts: Counts }>()
 
 const server = p.objectRole(
-  {},
+  { memory: { counts: {} as Counts } },
   {
     create(me) {
       const counts: Counts = {}
@@ -23,4 +23,11 @@ const server = p.objectRole(
   },
 )
 
-export default p.define({ roles: { n: server }, operations: { bump: {} }, workload: () => ({ f: 'bump' }) })
+const totalOf = (counts: Counts): number => Object.values(counts).reduce((sum, count) => sum + count, 0)
+
+export default p.define({
+  roles: { n: server },
+  operations: { bump: {} },
+  workload: () => ({ f: 'bump' }),
+  atEnd: { 'all nodes have the same total': (world) => new Set(world.all(server).map(({ memory }) => totalOf(memory.counts))).size === 1 },
+})

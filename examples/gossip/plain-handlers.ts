@@ -19,4 +19,11 @@ const server = p.role(
   },
 )
 
-export default p.define({ roles: { n: server }, operations: { bump: {} }, workload: () => ({ f: 'bump' }) })
+const totalOf = (counts: Counts): number => Object.values(counts).reduce((sum, count) => sum + count, 0)
+
+export default p.define({
+  roles: { n: server },
+  operations: { bump: {} },
+  workload: () => ({ f: 'bump' }),
+  atEnd: { 'all nodes have the same total': (world) => new Set(world.all(server).map(({ memory }) => totalOf(memory.counts))).size === 1 },
+})

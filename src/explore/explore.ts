@@ -3,12 +3,14 @@
 import { BRACKETS_LEGEND, formatSteps, hang } from '../events/step-text.ts'
 import type { Step } from '../events/step-types.ts'
 import { nodeIds } from '../protocol/endpoint-ids.ts'
+import type { LabWarning } from '../report/warning.ts'
 import { outsideVariable } from '../user-protocol/protocol-errors.ts'
 import { hasObjectRole, type Program, roleOf } from '../user-protocol/resolved-definition.ts'
 import { exit } from '../util/exit-code-table.ts'
 import { plural } from '../util/plural.ts'
 import { type BoundFlags, MAX_BUDGET, MAX_CLIENTS, MAX_OPERATIONS } from './bound-flags.ts'
 import { type Bounds, describeBounds, isReliable, planSearches } from './bounds.ts'
+import { unexploredRules, warningsOf } from './output/explore-warnings.ts'
 import { drawDiagram } from './output/space-time-diagram.ts'
 import { describeSteps, numberTrace } from './output/trace-steps.ts'
 import { type Limits, runSearch, type SearchResult } from './run-search.ts'
@@ -41,6 +43,8 @@ export interface ExploreOutcome {
   readonly failure: FailingTrace | null
   /** Set if no violation was found, but a limit ended a search before it had covered its bounds. */
   readonly incomplete?: IncompleteSearch
+  /** Set if the search ended without a violation, but tested too little. `code` does not include them. */
+  readonly warnings?: readonly LabWarning[]
 }
 
 export interface IncompleteSearch {
@@ -150,7 +154,9 @@ export async function explore(request: ExploreRequest): Promise<ExploreOutcome> 
       `traces of more than ${Math.min(...depths)} steps were not all searched, so a bug that needs more steps may be missed. To search deeper, give a bound, such as --depth 30`,
     )
   const searched = depths.length === 0 ? 'within these bounds' : 'in the part that was searched'
-  if (stoppedBy === null) say('passed', `no violation ${searched}. Checked: ${checkedRules(program).join(', ')}`)
+  const warnings = warningsOf(results.map(({ search }) => search))
+  if (stoppedBy === null && warnings.length > 0) say('ended', `no violation ${searched}`)
+  else if (stoppedBy === null) say('passed', `no violation ${searched}. Checked: ${checkedRules(program).join(', ')}`)
   else
     say(
       'unknown',
@@ -160,7 +166,8 @@ export async function explore(request: ExploreRequest): Promise<ExploreOutcome> 
     const depth = Math.min(...depths, results.at(-1)?.search.depth ?? 0)
     return { code: stoppedBy === 'signal' ? exit.interrupted : exit.unknown, failure: null, incomplete: { limit: stoppedBy, depth } }
   }
-  return { code: exit.passed, failure: null, ...(depths.length > 0 && { incomplete: { limit: 'states', depth: Math.min(...depths) } }) }
+  const incomplete = depths.length > 0 ? ({ limit: 'states', depth: Math.min(...depths) } as const) : undefined
+  return { code: exit.passed, failure: null, ...(incomplete && { incomplete }), ...(warnings.length > 0 && { warnings }) }
 }
 
 function lengthOf({ search }: SearchResult): number {
@@ -191,8 +198,9 @@ function describeEnd({ search, stoppedBy }: SearchResult, bounds: Bounds): strin
   return cuts.length === 0 ? `exhausted at depth ${search.depth}` : `${complete}, cut by ${cuts.map((cut) => texts[cut]).join(' and ')}`
 }
 
-function notesOf({ definition, checks, file }: Program, results: readonly SearchResult[]): string[] {
-  const skipped = [...checks.filter((name) => name !== 'linearizable'), ...Object.keys({ ...definition.atEnd, ...definition.guarantees })]
+function notesOf(program: Program, results: readonly SearchResult[]): string[] {
+  const { definition, file } = program
+  const skipped = unexploredRules(program)
   const operations = results.flatMap(({ search }) => [...search.space.processes.wasAcknowledged])
   const unanswered = [...new Set(operations.map(([f]) => f))].filter((f) => !operations.some(([other, isOk]) => other === f && isOk))
   const clock =

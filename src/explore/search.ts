@@ -1,6 +1,7 @@
 /** Searches a protocol's global states breadth-first. The table of visited states is also the queue, as it fills in order of depth. */
 import { callExplained } from '../user-protocol/protocol-errors.ts'
 import type { Program } from '../user-protocol/resolved-definition.ts'
+import { judgesWorld } from '../user-protocol/rule-evidence.ts'
 import { evaluateRule } from '../user-protocol/rules-and-workload.ts'
 import type { Bounds } from './bounds.ts'
 import { MemoisedRule, Worlds } from './space/cached-rule-evaluation.ts'
@@ -47,6 +48,7 @@ export class Search {
   readonly #subsumes: (row: number) => boolean
   readonly #cuts = new Set<Cut>()
   #why: string | null = null
+  #hasJudgedState = false
   #row = 0
   #levelEnd = 1
   #level = 0
@@ -64,6 +66,7 @@ export class Search {
       name,
       new MemoisedRule(worlds, (world) => {
         this.#why = evaluateRule(name, rule, world)
+        this.#hasJudgedState ||= judgesWorld([rule], world)
         return this.#why === null
       }),
     ])
@@ -84,6 +87,11 @@ export class Search {
   /** The depth reached: every trace of up to this many steps has been checked, not counting the steps that start processes. */
   get depth(): number {
     return Math.max(0, this.#level - this.space.count)
+  }
+
+  /** Whether a check, rule or assertion has had anything to judge. */
+  get hasJudged(): boolean {
+    return this.#hasJudgedState || this.space.histories.hasJudged || this.space.processes.hasAsserted
   }
 
   get cuts(): readonly Cut[] {

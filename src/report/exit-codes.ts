@@ -36,14 +36,18 @@ function withoutPass(code: number): number {
   return code === exit.passed ? exit.unknown : code
 }
 
+/** Returns the exit code of a run whose checks gave this code. */
+export function exitWithWarnings(code: number, run: { readonly warnings?: readonly unknown[]; readonly strict?: boolean }): number {
+  return run.strict === true && (run.warnings ?? []).length > 0 ? withoutPass(code) : code
+}
+
 export function exitOfSuite(suite: SuiteResult): number {
   const codes: number[] = suite.cases.map((one) => EXIT_OF_STATUS[one.status])
   codes.push(...suite.checks.map((check) => EXIT_OF_STATUS[statusOfCheck(check)]))
   if (unexplainedIncidents(suite).length > 0) codes.push(exit.failed)
   if (suite.cut === 'time-limit') codes.push(exit.timeLimit)
   if (suite.cut === 'interrupted') codes.push(exit.interrupted)
-  const code = combineExitCodes(codes)
-  return hasStrictWarning(suite) ? withoutPass(code) : code
+  return exitWithWarnings(combineExitCodes(codes), suite)
 }
 
 /** Returns the word for how a suite ended, such as `passed`, `failed` or `skipped`. */

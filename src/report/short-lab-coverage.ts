@@ -13,7 +13,7 @@ export interface ShortLabCoverage {
   /** How many combinations of a step and a fault there are, and how many of them got a verdict. */
   readonly combinations: number
   readonly covered: number
-  /** The labs in which the step did not come. */
+  /** The labs in which the step did not come, or the fault had no effect. */
   readonly missed: number
   /** The labs that have no verdict for another reason. */
   readonly undecided: number
@@ -32,7 +32,9 @@ export function shortLabLines(all: readonly ShortLabCoverage[] = []): string[] {
   const missed = sumOf(all, 'missed')
   return [
     ...(parts.length === 0 ? [] : [`combinations of step and fault that short labs covered: ${parts.join(', ')}`]),
-    ...(missed === 0 ? [] : [`  not counted: ${plural(missed, 'short lab')} in which the action did not reach its step`]),
+    ...(missed === 0
+      ? []
+      : [`  not counted: ${plural(missed, 'short lab')} in which the action did not reach its step, or the fault had no effect`]),
   ]
 }
 

@@ -9,12 +9,9 @@ export type WarningCode =
   | 'constant-comparison'
   | 'stale-evidence'
   | 'refused-command'
-  | 'undecided-seeds'
   | 'undecided-short-labs'
-  | 'action-without-steps'
   | 'omitted-latency'
   | 'action-never-succeeded'
-  | 'action-rarely-succeeded'
 
 export interface LabWarning {
   readonly code: WarningCode

@@ -150,6 +150,11 @@ export interface SimTest extends Partial<ProcessViews> {
   drawLongFaults?(): LongFaultPlan | null
   /** What the run has left untested, given how long its longest fault lasted. That is null if it had no random faults. */
   scopeOf?(longestFaultUs: number | null): SeedScope
+  /**
+   * Whether a check, rule or assertion had anything to judge. Call it at the end of a run without a violation. Absent in a core mode,
+   * whose invariants judge every step.
+   */
+  hasJudged?(): boolean
   /** If absent, no fault outlasts the fault phase. */
   readonly progress?: ProgressCheck | undefined
   /** Takes the timeout from a client's operation. Absent if the mode's clients always keep theirs. */

@@ -135,6 +135,8 @@ function runSeed(options: SimOptions, isTraced: boolean, test: SimTest = drawTes
   const whyUndecided = refusal === null ? (test.whyUndecided ?? null) : describeRefusal(refusal)
   if (violation !== undefined) outcome = { verdict: 'invalid' }
   else if (whyUndecided !== null) outcome = { verdict: 'unknown', whyUndecided }
+  const hasRunToEnd = violation === undefined && refusal === null
+  const hasJudged = hasRunToEnd ? withPureGlobals(() => test.hasJudged?.()) : undefined
   options.onFaults?.(run.faultActions)
   options.onHistory?.(run.history, violation?.witness ?? [])
   return {
@@ -144,7 +146,7 @@ function runSeed(options: SimOptions, isTraced: boolean, test: SimTest = drawTes
     ...(violation && { violation }),
     ...(refusal !== null && { refusal }),
     ...(notes.length > 0 && { notes }),
-    ...(test.scopeOf !== undefined && { scope: test.scopeOf(run.longestFaultUs) }),
+    ...(test.scopeOf !== undefined && { scope: { ...test.scopeOf(run.longestFaultUs), ...(hasJudged !== undefined && { hasJudged }) } }),
     traceHash: trace.hash(),
     stats: run.stats(),
   }

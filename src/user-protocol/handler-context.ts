@@ -156,6 +156,7 @@ export class StepMe implements Me {
   }
   get assert(): Me['assert'] {
     return (condition, rule) => {
+      this.#actions.environment.onAssertion?.()
       if (!condition) throw new AssertionFailed(rule ?? 'me.assert failed')
     }
   }

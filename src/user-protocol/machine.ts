@@ -64,6 +64,7 @@ export interface HandlerObserver {
   printed?(line: string): void
   readonly onRefusal?: ((refusal: StepRefusal) => void) | undefined
   readonly onClockRead?: () => void
+  readonly onAssertion?: () => void
   /** Called when a client stops waiting for its operation. No handler runs for that. */
   onGiveUp?(op: Op): void
   /** Called after each handler. The handler's changes are durable once the log is synced to position `upTo`; null if they already are. */
@@ -219,7 +220,7 @@ export class RoleMachine implements Machine {
     const { incarnation, lostDisk } = this.#start
     const nowMs = nowUs / 1000
     const reachable = this.#reachable
-    const { onRefusal, onClockRead } = this.observer ?? {}
+    const { onRefusal, onClockRead, onAssertion } = this.observer ?? {}
     const environment = {
       id,
       nodes,
@@ -235,6 +236,7 @@ export class RoleMachine implements Machine {
       reachable,
       onRefusal,
       onClockRead,
+      onAssertion,
     }
     this.observer?.before(event)
     const effects = this.#process.handle(event, environment, (changes) => {

@@ -62,6 +62,8 @@ export interface Environment {
   readonly signatures?: Signatures | undefined
   /** Called when a handler reads `me.now` or `me.wall`. */
   readonly onClockRead?: (() => void) | undefined
+  /** Called when a handler calls `me.assert`. */
+  readonly onAssertion?: (() => void) | undefined
   /** The nodes that a client may use. Default: all. */
   readonly reachable?: readonly Id[] | null
 }

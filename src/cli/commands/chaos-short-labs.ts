@@ -7,7 +7,7 @@ import { MAX_REAL_JOBS } from '../../lab/minimise/trials.ts'
 import { holdRunFolder, markAsLatest, removeRunFolder } from '../../lab/run/recording/run-folder.ts'
 import type { ActionSteps, FailedAction } from '../../lab/short-labs/action-steps.ts'
 import { hasFindingOf, mostRepeatable, type Played, REPEATS } from '../../lab/short-labs/repeating-lab.ts'
-import { outcomeOf, whyUndecided } from '../../lab/short-labs/short-lab-outcome.ts'
+import { outcomeOf, whyMissed, whyUndecided } from '../../lab/short-labs/short-lab-outcome.ts'
 import { ShortLabPlan } from '../../lab/short-labs/short-lab-plan.ts'
 import { type ShortLab, shortLabText, shortLabTitle } from '../../lab/short-labs/short-lab-text.ts'
 import { discoverSteps } from '../../lab/short-labs/step-discovery.ts'
@@ -121,7 +121,7 @@ export class ShortLabs {
 
   #reportFailure({ name, tries, command, answer }: FailedAction): void {
     const failed = `"${name}" failed without any fault, in ${plural(tries, 'try', 'tries')} on a new cluster, so it gets no short labs`
-    this.#warn('action-without-steps', `${failed}. The last was "${command}", with the answer: ${answer}`)
+    this.#warn('action-never-succeeded', `${failed}. The last was "${command}", with the answer: ${answer}`)
   }
 
   #warn(code: LabWarning['code'], message: string): void {
@@ -215,7 +215,7 @@ export class ShortLabs {
 
 function outcomeLines(lab: ShortLab, suite: SuiteResult): string[] {
   const outcome = outcomeOf(suite)
-  if (outcome === 'missed') return [`  - ${shortLabTitle(lab)}  the step did not come`]
+  if (outcome === 'missed') return [`  - ${shortLabTitle(lab)}  ${whyMissed(suite)}`]
   const line = `${shortLabTitle(lab)}  ${formatReportDuration(suite.ms)}`
   if (outcome === 'undecided') return [`  ? ${line}`, `      ${whyUndecided(suite)}`, `      ${displayPath(suite.file)}`]
   return [`  ${exitOfSuite(suite) === exit.failed ? '✗' : '✓'} ${line}`]

@@ -6,6 +6,7 @@ import { DEFAULT_ROUNDS } from '../../lab/chaos-rounds/default-rounds.ts'
 import { extraFaultMsOf, followedBy, hunt, mayGoOn } from '../../lab/chaos-rounds/hunt.ts'
 import { type RoundSpec, roundAsGiven } from '../../lab/chaos-rounds/round.ts'
 import { writeRounds } from '../../lab/chaos-rounds/round-files.ts'
+import { withNeededSettings } from '../../lab/chaos-rounds/round-lab.ts'
 import { timeoutFaultMs } from '../../lab/chaos-rounds/timeout-fault-length.ts'
 import { withTimeoutNotes } from '../../lab/chaos-rounds/timeout-note.ts'
 import type { SettingChange } from '../../lab/language/command-ast.ts'
@@ -16,6 +17,7 @@ import { UsageError } from '../../lab/usage-error.ts'
 import { isMachineMode, needsMachinesMessage, whyNotSimulated } from '../../protocol/machine-mode.ts'
 import type { Mode } from '../../protocol/mode.ts'
 import { NO_ACTIONS, type RoundChoices } from '../../protocol/mode-chaos.ts'
+import { exitOfRun } from '../../report/exit-codes.ts'
 import { simulationFlags } from '../../report/formats/simulation-phrases.ts'
 import type { RunResult, SuiteResult } from '../../report/result.ts'
 import { formatCiSlice } from '../../util/ci-slice.ts'
@@ -74,6 +76,7 @@ export async function chaosCommand(context: CliContext, flags: ChaosFlags): Prom
     return writeRounds(specs, baseDir)
   }
   const files = writeBatch()
+  let hasSearchJudged = false
   const playAll: RunCommandOptions['playAll'] = async (player) => {
     const stopsAtViolation = keepGoing !== true
     const shortLabs = await shortLabsOf({ ...spec, choices: choicesOf(roundFlags) }, flags, { player, rounds: length, endMs })
@@ -88,6 +91,7 @@ export async function chaosCommand(context: CliContext, flags: ChaosFlags): Prom
     if (mayGoOn(run.suites, stopsAtViolation)) run = followedBy(run, await player.play(files))
     const isOver = (): boolean => player.signal.aborted || performance.now() >= endMs
     if (flags.for !== undefined) run = await hunt(run, { isOver, playNext, stopsAtViolation })
+    if (timeouts !== null && !hasSearchJudged) run = await warnIfNothingJudged(run, spec, player.signal)
     if (timeouts !== null) run = withTimeoutNotes(run, roundAsGiven(spec), timeouts)
     return shortLabs?.withCoverage(run) ?? run
   }
@@ -95,7 +99,11 @@ export async function chaosCommand(context: CliContext, flags: ChaosFlags): Prom
     const { runSearchSuite } = await import('../../lab/chaos-search/search-suite.ts')
     const { shard, patience, strict } = flags
     const reproduce = repeatCommand({ ...flags, check: [] }, { seed: String(first) }, 0) + shardFlag(flags)
-    return runSearchSuite({ mode, options, checks, seed: first, jobs, shard, patience, strict, baseDir, reproduce, signal, ...output })
+    const onJudged = (): void => {
+      hasSearchJudged = true
+    }
+    const request = { mode, options, checks, seed: first, jobs, shard, patience, strict, baseDir, reproduce, signal }
+    return runSearchSuite({ ...request, hasRounds: length > 0, onJudged, ...output })
   }
   return runCommand(
     context,
@@ -114,6 +122,16 @@ export async function chaosCommand(context: CliContext, flags: ChaosFlags): Prom
       testNameOf: (result) => `chaos.round-${Number(result.seed) - first + 1}`,
     },
   )
+}
+
+/** For the rounds of a user's protocol. Where the simulator cannot tell what the protocol judges, the rounds' checks decide. */
+async function warnIfNothingJudged(run: RunResult, spec: RoundSpec, signal: AbortSignal): Promise<RunResult> {
+  if (exitOfRun(run) !== exit.passed) return run
+  const { findEvidence, withNothingJudged } = await import('../../lab/chaos-rounds/protocol-evidence.ts')
+  const evidence = await findEvidence(optionsFromSettings(spec.mode, withNeededSettings(spec)), signal)
+  if (evidence === 'some') return run
+  const ofProtocol = evidence === 'unknown' ? spec.mode.checks.map((check) => (typeof check === 'string' ? check : check.name)) : []
+  return withNothingJudged(run, [...spec.checks, ...ofProtocol])
 }
 
 /** Resolves to null if the rounds have no actions, or the user wants no short labs. */
@@ -190,7 +208,7 @@ function repeatCommand(flags: ChaosFlags, { seed, simulated }: Pick<SuiteResult,
   const words = Object.entries(values).flatMap(([name, given = []]) =>
     [given].flat().map((value) => `--${name} ${shellQuote(String(value))}`),
   )
-  return `splitbrain chaos ${words.join(' ')}${realTime ? ' --real-time' : ''}${strict ? ' --strict' : ''}${simulationFlags(simulated ?? null)}`
+  return `splitbrain chaos ${words.join(' ')}${realTime ? ' --real-time' : ''}${strict === false ? ' --no-strict' : ''}${simulationFlags(simulated ?? null)}`
 }
 
 function choiceFlags({

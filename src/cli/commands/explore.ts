@@ -4,12 +4,17 @@ import { type BoundFlags, boundsAmong } from '../../explore/bound-flags.ts'
 import { planSearches } from '../../explore/bounds.ts'
 import { explore, findUsageProblem, formatCount, programToExplore } from '../../explore/explore.ts'
 import { describeIncomplete, exploreReportOf } from '../../explore/output/explore-report.ts'
+import { unexploredRules } from '../../explore/output/explore-warnings.ts'
 import type { Search } from '../../explore/search.ts'
 import { UsageError } from '../../lab/usage-error.ts'
 import { packageVersion } from '../../package.ts'
-import { isMachineMode, needsMachinesMessage } from '../../protocol/machine-mode.ts'
+import { isMachineMode, type MachineMode, needsMachinesMessage } from '../../protocol/machine-mode.ts'
 import type { Mode, Settings } from '../../protocol/mode.ts'
+import { NOTHING_JUDGED, reportWarnings } from '../../report/protocol-warnings.ts'
 import { checkOutFolder } from '../../report/recording/simulated-run-writer.ts'
+import type { LabWarning } from '../../report/warning.ts'
+import type { SimReport } from '../../sim/cli/json-report.ts'
+import type { SimCommandArgs } from '../../sim/cli/sim-command.ts'
 import type { Program } from '../../user-protocol/resolved-definition.ts'
 import { findSettingsConflict, withSettings } from '../../user-protocol/settings.ts'
 import { setFlag, shellQuote } from '../../util/io/command-hint.ts'
@@ -19,14 +24,16 @@ import type { ExploreFlags } from '../flags/explore-flags.ts'
 import { modeFromFlag } from '../flags/mode-flag.ts'
 import { checkWritable, writeOutputOrPrint } from '../output/output-files.ts'
 import { ProgressLine } from '../output/progress-line.ts'
+import { warningRule, withWarnings } from './sim-warnings.ts'
 
+const SEEDS = '1..20'
 const REDRAW_MS = 250
 /** When output goes to a pipe, the first progress line comes after this time, and the interval then doubles. */
 const FIRST_LINE_MS = 10_000
 
 export async function exploreCommand(
   context: CliContext,
-  { mode: named, bug: namedBug, from, step, time, memory, out, save, json, ...others }: ExploreFlags,
+  { mode: named, bug: namedBug, from, step, time, memory, out, save, json, strict, ...others }: ExploreFlags,
   settings: Settings = {},
   loadedMode?: Mode,
 ): Promise<number> {
@@ -71,11 +78,21 @@ export async function exploreCommand(
     // The lines wait for the end of the search, since the first one depends on how it ends.
     const lines: string[] = []
     const outcome = await explore({ program, bug, flags, limits, start, print: (line) => lines.push(line) })
-    const { code, failure, incomplete } = outcome
+    const { failure, incomplete } = outcome
     if (incomplete !== undefined) print(describeIncomplete(incomplete))
     for (const line of lines) print(line)
+    const needsSeeds = start === undefined && outcome.warnings?.includes(NOTHING_JUDGED) === true && unexploredRules(program).length > 0
+    const subject = { nodes: flags.nodes, settings: setFlags.length > 0 ? settings : undefined, bug: bug === 'none' ? undefined : bug }
+    const seeds = needsSeeds ? await judgeBySeeds(context, mode, { ...subject, strict, signal, print }) : null
+    const own = (outcome.warnings ?? []).filter((warning) => seeds === null || warning !== NOTHING_JUDGED)
+    const code = reportWarnings(seeds?.code ?? outcome.code, own, { strict, print })
+    const warnings = [...(seeds?.warnings ?? []), ...own]
     if (json !== undefined) {
-      const report = { ...exploreReportOf(program.name, bug, outcome), version: packageVersion() }
+      const report = {
+        ...exploreReportOf(program.name, bug, { ...outcome, code, warnings }),
+        ...(seeds && { complete: false }),
+        version: packageVersion(),
+      }
       writeOutputOrPrint(context, json, `${JSON.stringify(report, null, 2)}\n`)
     }
     if (failure === null) {
@@ -83,13 +100,26 @@ export async function exploreCommand(
         if (path !== undefined) print(`${path} was not written, because the search found no violation to save`)
     } else if (out !== undefined || save !== undefined) {
       const command = commandOf({ mode: named, from, step, bug: bug === (saved?.bug ?? 'none') ? undefined : bug, ...flags })
-      const reproduce = [command, ...setFlags].join(' ')
+      const reproduce = [command, ...setFlags, ...(strict === false ? ['--no-strict'] : [])].join(' ')
       const simulated = await (await import('../../modes/load-simulation.ts')).withSimulation(mode)
       const { saveTrace } = await import('../../explore/output/save-trace.ts')
       saveTrace(failure, { mode: simulated, program, bug, reproduce, out, save, print })
     }
     return code
   })
+}
+
+/** Tests a protocol whose only rules are of the kinds that the search cannot evaluate, such as guarantees. */
+async function judgeBySeeds(
+  context: CliContext,
+  mode: MachineMode,
+  args: Pick<SimCommandArgs, 'nodes' | 'settings' | 'bug' | 'strict' | 'signal' | 'print'>,
+): Promise<{ readonly code: number; readonly warnings: readonly LabWarning[] }> {
+  args.print(`seeds    the search had no rule to evaluate, so the verdict is that of "sim --seeds ${SEEDS}", which is not exhaustive`)
+  const simulated = await (await import('../../modes/load-simulation.ts')).withSimulation(mode, args)
+  const warnings: LabWarning[] = []
+  const onReport = (report: SimReport): void => void warnings.push(...(withWarnings(report).warnings ?? []))
+  return { code: await context.modules.simulate({ ...args, ...warningRule(args), mode: simulated, seeds: SEEDS, onReport }), warnings }
 }
 
 function checkSettings(program: Program, flags: BoundFlags): void {

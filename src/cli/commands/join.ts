@@ -4,7 +4,7 @@ import { copyFileSync, existsSync, readdirSync, statSync } from 'node:fs'
 import { dirname, join, parse } from 'node:path'
 import { joinMarks } from '../../course/marking/csv/table-merge.ts'
 import { UsageError } from '../../lab/usage-error.ts'
-import { combineExitCodes, exitOfRun } from '../../report/exit-codes.ts'
+import { combineExitCodes, exitOfRun, exitWithWarnings } from '../../report/exit-codes.ts'
 import { toJson } from '../../report/formats/json.ts'
 import { toJunit } from '../../report/formats/junit.ts'
 import { repositoryRoot, withRepositoryPaths } from '../../report/formats/repository-paths.ts'
@@ -27,6 +27,7 @@ import { type CliContext, printLine, printLines } from '../context.ts'
 import { pageIn } from '../output/command-files.ts'
 import { readTableText } from '../output/marks-csv-writer.ts'
 import { checkWritable, uniqueFileName, writeOutput } from '../output/output-files.ts'
+import { simWarningLines } from './sim-warnings.ts'
 
 export interface JoinFlags {
   readonly report?: string
@@ -71,9 +72,9 @@ export async function joinCommand(context: CliContext, paths: readonly string[],
     codes.push(exitOfRun(run), reportGaps(context, { missing, notes }))
   }
   if (sims.length > 0) {
-    printLines(humanOutput, ['', ...simTable(sims)])
+    printLines(humanOutput, ['', ...simTable(sims), ...simWarningLines(sims)])
     const gaps = findSimSliceGaps(simFiles)
-    codes.push(...sims.map(simExitCode), ...gaps.map((one) => reportGaps(context, one)))
+    codes.push(...sims.map((sim) => exitWithWarnings(simExitCode(sim), sim)), ...gaps.map((one) => reportGaps(context, one)))
     // A situation that no simulated run reached is a coverage failure only if the results of all shards are present. A missing shard may
     // have reached it.
     const isComplete = gaps.every(({ missing }) => missing.length === 0)

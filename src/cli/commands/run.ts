@@ -107,7 +107,7 @@ export async function runCommand(
   const playUnseen = async (some: readonly string[], testName: string, signal: AbortSignal): Promise<UnseenRun> => {
     const events: RunEvent[] = []
     const { shard: _ofRounds, ...undivided } = labRequest
-    const plain = { ...undivided, paths: some, jobs: 1, strict: false, recordsFailures: false, areRounds: true, testNameOf: () => testName }
+    const plain = { ...undivided, paths: some, jobs: 1, recordsFailures: false, areRounds: true, testNameOf: () => testName }
     const result = await context.modules.runLabs(plain, (event) => void events.push(event), signal)
     const show = (replays?: string): void => {
       for (const event of events) onEvent(event, replays)

@@ -19,9 +19,10 @@ import { modeFromFlag } from '../flags/mode-flag.ts'
 import { ALL_BUGS_SEEDS, type SimFlags } from '../flags/sim-flags.ts'
 import { checkWritable, writeOutputOrPrint } from '../output/output-files.ts'
 import { ProgressLine } from '../output/progress-line.ts'
+import { warningRule, withWarnings } from './sim-warnings.ts'
 
 const NOT_FOR_SEARCH = ['trace', 'allBugs', 'coverage', 'scenario', 'transcript'] as const
-const SCHEDULE_FLAGS = ['schedule', 'mode', 'bug', 'out', 'save', 'watch']
+const SCHEDULE_FLAGS = ['schedule', 'mode', 'bug', 'out', 'save', 'watch', 'strict', 'no-strict']
 
 /** In a terminal, a trace scrolls its summary away. The summary is then printed again, as the last thing on the screen. */
 export async function simCommand(context: CliContext, sim: Command, settings?: Settings, loadedMode?: Mode): Promise<number> {
@@ -63,6 +64,8 @@ async function runSim(context: CliContext, sim: Command, { settings, loadedMode,
     print,
     onSummary,
     save,
+    strict: flags.strict,
+    ...warningRule({ strict: flags.strict, print }),
     out: out === undefined ? undefined : { folder: out, save: (run: RunDescription) => saveRun(out, run) },
   }
   const checkOutputs = (): void => {
@@ -132,7 +135,12 @@ async function runSim(context: CliContext, sim: Command, { settings, loadedMode,
       onReport:
         json === undefined
           ? undefined
-          : (report) => writeOutputOrPrint(context, json, `${JSON.stringify({ ...report, version: packageVersion() }, null, 2)}\n`),
+          : (report) =>
+              writeOutputOrPrint(
+                context,
+                json,
+                `${JSON.stringify({ ...withWarnings(report, flags.strict), version: packageVersion() }, null, 2)}\n`,
+              ),
     })
   }
   if (!minimise && flags.for === undefined) return untilInterrupt(context, simulate, () => seedsSoFar)

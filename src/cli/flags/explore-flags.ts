@@ -4,8 +4,9 @@ import { type BoundFlags, MAX_BUDGET, MAX_CLIENTS, MAX_OPERATIONS } from '../../
 import { parseDuration, parseSize } from '../../util/units.ts'
 import { integerParser, parseNodeCount } from './number-parsers.ts'
 import { parseSchedulePath } from './shared-flags.ts'
+import { addStrictFlags, type StrictFlag } from './strict-flags.ts'
 
-export interface ExploreFlags extends BoundFlags {
+export interface ExploreFlags extends BoundFlags, StrictFlag {
   readonly mode?: string
   readonly bug?: string
   /** A schedule file or a run folder, after whose steps the search starts. */
@@ -27,7 +28,7 @@ const EXPLORE_HELP = `
   splitbrain explore --from view-change.schedule --step 40
 
 Exit codes: 0 no violation within the bounds, 1 a violation or a mistake in the
-protocol, 2 usage error, 4 out of time or memory.
+protocol, 2 usage error, 4 out of time or memory, or a warning.
 `
 
 function parseOperations(text: string): number | string[][] {
@@ -80,4 +81,5 @@ export function addExploreFlags(command: Command): void {
     .option('--save <file>', 'save a failing trace as a schedule file, which splitbrain run can use as a test', parseSchedulePath)
     .option('--json <file>', 'write the result as JSON; use - for standard output')
     .addHelpText('after', EXPLORE_HELP)
+  addStrictFlags(command)
 }

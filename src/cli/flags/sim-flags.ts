@@ -7,8 +7,9 @@ import { parseTime } from './explore-flags.ts'
 import { flagValue } from './flag-value.ts'
 import { parseCiSliceFlag, parseJobCount, parseNodeCount, parseSeedRangeFlag } from './number-parsers.ts'
 import { parseSchedulePath } from './shared-flags.ts'
+import { addStrictFlags, type StrictFlag } from './strict-flags.ts'
 
-export interface SimFlags {
+export interface SimFlags extends StrictFlag {
   readonly mode: string
   readonly seed?: string
   readonly seeds?: string
@@ -76,6 +77,7 @@ export function addSimFlags(command: Command): void {
     .option('--transcript <file>', 'run a transcript of commands, and report where the output differs')
     .option('--all-bugs', `run every deliberate bug until a rule catches it (seeds ${ALL_BUGS_SEEDS} by default)`)
     .addOption(new Option('--mutants', 'the earlier name of --all-bugs').implies({ allBugs: true }))
+  addStrictFlags(command)
 }
 
 /** Returns the flags that `sim` would refuse beside the other arguments. If one of them is there, it can only be a setting. */

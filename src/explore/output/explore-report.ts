@@ -1,4 +1,5 @@
 /** The summary of `splitbrain explore`: the first line of an incomplete search, and the result as JSON. */
+import type { LabWarning } from '../../report/warning.ts'
 import { exit } from '../../util/exit-code-table.ts'
 import { plural } from '../../util/plural.ts'
 import type { ExploreOutcome, IncompleteSearch } from '../explore.ts'
@@ -9,11 +10,12 @@ export interface ExploreReport {
   readonly bug: string
   /** The status agrees with the exit code, so a search that ends at the default number of states has `passed`. */
   readonly status: 'passed' | 'failed' | 'unknown'
-  /** Whether the result is final for the bounds: a violation was found, or all traces within them were searched. */
+  /** Whether the result is final for the bounds: a violation was found, or the rules were checked in all traces within them. */
   readonly complete: boolean
   readonly incomplete?: IncompleteSearch & { readonly why: string }
   /** The rule that the shortest failing trace breaks, unless it shows a mistake in the protocol. */
   readonly rule?: string
+  readonly warnings?: readonly LabWarning[]
 }
 
 const STATUSES = new Map<number, ExploreReport['status']>([
@@ -25,7 +27,7 @@ export function describeIncomplete({ depth }: IncompleteSearch): string {
   return `The search is incomplete beyond ${plural(depth, 'step')}. Use "splitbrain chaos" to test longer runs`
 }
 
-export function exploreReportOf(mode: string, bug: string, { code, failure, incomplete }: ExploreOutcome): ExploreReport {
+export function exploreReportOf(mode: string, bug: string, { code, failure, incomplete, warnings = [] }: ExploreOutcome): ExploreReport {
   return {
     kind: 'explore',
     mode,
@@ -34,5 +36,6 @@ export function exploreReportOf(mode: string, bug: string, { code, failure, inco
     complete: incomplete === undefined,
     ...(incomplete !== undefined && { incomplete: { ...incomplete, why: describeIncomplete(incomplete) } }),
     ...(failure?.violation.kind === 'rule' && { rule: failure.violation.name }),
+    ...(warnings.length > 0 && { warnings }),
   }
 }

@@ -1,11 +1,12 @@
 /** Tracks the clients' operation history, in real-time order, as part of a search state. Each distinct history is checked once. */
-import { checkLinearizable } from '../../checkers/linearizability/checker.ts'
+import { checkLinearizable, judgeLinearizable } from '../../checkers/linearizability/checker.ts'
 import { BUILT_IN_KV } from '../../checkers/linearizability/register-model.ts'
 import type { HistoryEvent } from '../../history/event-types.ts'
 import { completionEvent, invokeEvent } from '../../history/operation-events.ts'
 import type { Op, Result } from '../../protocol/public/types.ts'
 import { toHistoryEntry, toOperationResult } from '../../user-protocol/operations.ts'
 import { isKeyValue, KV_OPERATIONS, type Program } from '../../user-protocol/resolved-definition.ts'
+import { judgesHistory } from '../../user-protocol/rule-evidence.ts'
 import { firstBrokenRule } from '../../user-protocol/rules-and-workload.ts'
 import { Interner } from './interner.ts'
 import { type Transition, type Violation, violationOf } from './transition-types.ts'
@@ -27,6 +28,8 @@ const LIMITS = { timeMs: Number.POSITIVE_INFINITY, configurations: Number.POSITI
 const NS_PER_MS = 1e6
 
 export class Histories {
+  /** Whether a check or rule had anything to judge in some history. */
+  hasJudged = false
   readonly #program: Program
   readonly #histories = new Interner<History>()
   readonly #keys = new WeakMap<Transition, string>()
@@ -56,12 +59,37 @@ export class Histories {
     if (next === undefined) {
       const marks = marksOf(transition).reduce(append, history.marks)
       next = this.#histories.intern(JSON.stringify(marks), (id) => {
-        const violation = transition.ended === null ? null : checkHistory(this.#program, marks)
+        const violation = transition.ended === null ? null : this.#check(marks)
         return { id, marks, violation, next: new Map() }
       })
       history.next.set(key, next)
     }
     return next
+  }
+
+  #check(marks: readonly Mark[]): Violation | null {
+    const program = this.#program
+    const { checks, definition } = program
+    const positionOf = (op: Op, isEnd: boolean): number => marks.findIndex((mark) => mark.op.id === op.id && 'result' in mark === isEnd)
+    try {
+      if (checks.includes('linearizable')) {
+        const events = marks.flatMap((mark, at) =>
+          isKeyValue(program, mark.op.f) ? [toHistoryEvent(mark, positionOf(mark.op, false), (at + 1) * NS_PER_MS)] : [],
+        )
+        const { verdict, why } = checkLinearizable(events, LIMITS, BUILT_IN_KV)
+        if (verdict === 'invalid') return { kind: 'rule', name: 'linearizable', why }
+        this.hasJudged ||= events.some(({ type }) => type === 'ok') && judgeLinearizable(events, LIMITS, BUILT_IN_KV).verdict === 'valid'
+      }
+      const entries = marks.flatMap(({ op, result }, start) => {
+        const end = positionOf(op, true)
+        return result === undefined ? [toHistoryEntry(op, marks[end]?.result ?? null, start, end)] : []
+      })
+      this.hasJudged ||= judgesHistory(definition, entries)
+      const broken = firstBrokenRule(definition.history, entries)
+      return broken === null ? null : { kind: 'rule', ...broken }
+    } catch (error) {
+      return violationOf(error)
+    }
   }
 }
 
@@ -85,27 +113,5 @@ export function toHistoryEvent({ op, result }: Mark, process: number, timeNs: nu
   return {
     ...completionEvent(op.client, request, toOperationResult({ ...request, id: op.seq, timeoutUs: 0 }, result, { operations: {} }), timeNs),
     process,
-  }
-}
-
-function checkHistory(program: Program, marks: readonly Mark[]): Violation | null {
-  const { checks, definition } = program
-  const positionOf = (op: Op, isEnd: boolean): number => marks.findIndex((mark) => mark.op.id === op.id && 'result' in mark === isEnd)
-  try {
-    if (checks.includes('linearizable')) {
-      const events = marks.flatMap((mark, at) =>
-        isKeyValue(program, mark.op.f) ? [toHistoryEvent(mark, positionOf(mark.op, false), (at + 1) * NS_PER_MS)] : [],
-      )
-      const { verdict, why } = checkLinearizable(events, LIMITS, BUILT_IN_KV)
-      if (verdict === 'invalid') return { kind: 'rule', name: 'linearizable', why }
-    }
-    const entries = marks.flatMap(({ op, result }, start) => {
-      const end = positionOf(op, true)
-      return result === undefined ? [toHistoryEntry(op, marks[end]?.result ?? null, start, end)] : []
-    })
-    const broken = firstBrokenRule(definition.history, entries)
-    return broken === null ? null : { kind: 'rule', ...broken }
-  } catch (error) {
-    return violationOf(error)
   }
 }

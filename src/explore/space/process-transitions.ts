@@ -63,6 +63,11 @@ export class Processes {
   readonly calls: HandlerCall[] = []
   /** For each operation that a client began, whether it succeeded in some run. */
   readonly wasAcknowledged = new Map<string, boolean>()
+  /** Whether a handler has called `me.assert`. */
+  hasAsserted = false
+  readonly #onAssertion = (): void => {
+    this.hasAsserted = true
+  }
   readonly #setup: Setup
   /** Each process's own instance of the protocol. */
   readonly #instances: Program[] = []
@@ -244,7 +249,8 @@ export class Processes {
     const wallMs = this.wallMs(from.process, nowMs)
     const onClockRead = (): void => features.use('clock')
     const { nodes, settings } = this
-    const environment = { id, nodes, settings, bug, incarnation, lostDisk: from.lostDisk, nowMs, wallMs, onClockRead, ...generators }
+    const hooks = { onClockRead, onAssertion: this.#onAssertion }
+    const environment = { id, nodes, settings, bug, incarnation, lostDisk: from.lostDisk, nowMs, wallMs, ...hooks, ...generators }
     try {
       const timer = action.kind === 'timer' ? copyPlain(from.timers[action.name], 'the timer') : undefined
       const result = callHandler(values, { program, state: from.state, event: eventOf(action), timer, environment, isTracked: true })

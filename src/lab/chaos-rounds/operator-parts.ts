@@ -1,6 +1,7 @@
 /** The parts of a round for what the operator of a service does. Its actions also run during all other parts. */
 import { type FaultKind, HELD_KINDS } from '../../protocol/mode-chaos.ts'
 import { allows, chaosStart, hasExternalNodes, type Round } from './round.ts'
+import { faultsFor } from './round-faults.ts'
 import { busyLateLoad, LATE_LOADS, lateLoad } from './round-load.ts'
 import { changeOfLoad, changeToPatientLoad, writeBack } from './round-parts.ts'
 import { recoveryCommands } from './round-recovery.ts'
@@ -40,9 +41,7 @@ function part(round: Round, kinds: readonly FaultKind[], load: () => string, sec
   return [
     ...changeOfLoad(round, load),
     ...writeBack(round),
-    chaosStart(round, `kinds=${kinds.filter((kind) => allows(round, kind)).join(',')}`),
-    `wait ${seconds}s`,
-    'chaos stop',
+    ...faultsFor(round, chaosStart(round, `kinds=${kinds.filter((kind) => allows(round, kind)).join(',')}`), seconds * 1000),
     ...changeToPatientLoad(round, 'inTurn'),
     ...recoveryCommands(round),
   ]

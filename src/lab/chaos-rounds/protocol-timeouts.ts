@@ -17,14 +17,16 @@ import type { ProtocolTimeouts } from './timeout-fault-length.ts'
 const SEEDS = [1, 2, 4, 5, 7, 8]
 const RUNS = 2
 
-export async function findTimeouts({
-  mode,
-  nodes,
-  settings,
-  bug,
-}: Pick<RunOptions, 'mode' | 'nodes' | 'settings' | 'bug'>): Promise<ProtocolTimeouts> {
+export type ProtocolOptions = Pick<RunOptions, 'mode' | 'nodes' | 'settings' | 'bug'>
+
+export function simulatedProtocol({ mode, nodes, settings }: ProtocolOptions): Promise<SimulatedMode> {
   const own = Object.entries(settings).filter(([name]) => mode.settings.some((spec) => spec.name === name))
-  const simulated = await withSimulation(mode, { nodes, settings: Object.fromEntries(own) })
+  return withSimulation(mode, { nodes, settings: Object.fromEntries(own) })
+}
+
+export async function findTimeouts(options: ProtocolOptions): Promise<ProtocolTimeouts> {
+  const { bug } = options
+  const simulated = await simulatedProtocol(options)
   const program = programOf(simulated)
   assert(program !== undefined, "the mode is a user's protocol")
   const uses: TimeUse[] = []

@@ -3,6 +3,7 @@ import { DRAWN_KINDS, type FaultKind } from '../../protocol/mode-chaos.ts'
 import { drawSwarm, isBackground } from '../commands/chaos/auto/swarm.ts'
 import { allows, chaosStart, type Round } from './round.ts'
 import { loadShapeOf, wipesQuietKeys } from './round-load.ts'
+import { labSubject, RECOVERY_SECONDS } from './round-recovery.ts'
 
 /** The second part has time for about four episodes. */
 const MIN_MAIN_KINDS = 4
@@ -12,6 +13,8 @@ const PERIOD_WITHOUT_PARTITIONS = 7
 const PARTITION_CHANCE = 0.5
 /** The usual length of an episode with a wipe, in failovers. */
 const WIPE_FAILOVERS = 3.5
+/** The longest calm period before an episode, in failovers. */
+const MAX_CALM_FAILOVERS = 4
 
 export function firstFaultCommand(round: Round): string {
   const kinds = chosenKinds(round) ?? kindsWithoutPartitions(round) ?? (mustListKinds(round) ? firstKinds(round, round.seed) : null)
@@ -50,18 +53,33 @@ function kindsWithoutPartitions(round: Round): FaultKind[] | null {
 export function secondFaultCommands(round: Round, seconds: number): string[] {
   const { limits, seed } = round
   const chosen = chosenKinds(round)
-  if (chosen !== null) return [chaosStart(round, `kinds=${chosen.join(',')}`), `wait ${seconds}s`, 'chaos stop']
+  if (chosen !== null) return faultsFor(round, chaosStart(round, `kinds=${chosen.join(',')}`), seconds * 1000)
   const shape = loadShapeOf(seed)
   const kinds = secondKinds(round)
   const withDelay = limits.excluded.delay === undefined ? 'with=delay' : ''
   const others = kinds.filter((kind) => kind !== 'wipe')
   // The list needs a main kind, and a protocol may rule out all of them.
   const listed = others.every(isBackground) ? '' : `kinds=${others.join(',')}`
-  const commands = [chaosStart(round, listed, shape === 'contended' ? withDelay : ''), `wait ${seconds}s`, 'chaos stop']
+  const commands = faultsFor(round, chaosStart(round, listed, shape === 'contended' ? withDelay : ''), seconds * 1000)
   if (!kinds.includes('wipe')) return commands
   // A wipe comes last, when the disk has the new keys and little is overwritten any more. Slow links keep the node empty for longer.
   const wipeMs = Math.ceil(WIPE_FAILOVERS * limits.failoverMs)
-  return [...commands, chaosStart(round, 'kinds=wipe', withDelay), `wait ${wipeMs}ms`, 'chaos stop']
+  return [...commands, ...faultsFor(round, chaosStart(round, 'kinds=wipe', withDelay), wipeMs)]
+}
+
+/** Returns the commands that run the faults of `start` for this time, and end them. */
+export function faultsFor(round: Round, start: string, ms: number): string[] {
+  const guard = untilFirstFault(round, ms)
+  const time = ms % 1000 === 0 ? `${ms / 1000}s` : `${ms}ms`
+  return [...(guard.length === 0 ? [] : ['mark']), start, `wait ${time}`, ...guard, 'chaos stop']
+}
+
+/** Chaos begins with a calm period, which a part of this length may not outlast. Returns the lines that then wait for a fault. */
+export function untilFirstFault({ mode, limits, choices }: Round, partMs: number): string[] {
+  const calmMs = MAX_CALM_FAILOVERS * Math.max(limits.failoverMs, choices.failoverMs ?? 0)
+  if (partMs >= calmMs) return []
+  const seconds = RECOVERY_SECONDS + Math.ceil(calmMs / 1000)
+  return ['# no verdict if this fails: no fault struck', `expect ${labSubject(mode, 'faults')} >= 1 within ${seconds}s`]
 }
 
 /**

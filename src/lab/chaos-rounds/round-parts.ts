@@ -3,8 +3,9 @@
 import { CRASH_KINDS, type FaultKind } from '../../protocol/mode-chaos.ts'
 import { formatDuration } from '../../util/units.ts'
 import { FAILOVERS } from '../commands/chaos/auto/tuning.ts'
-import { allows, chaosStart, hasExternalNodes, type Round } from './round.ts'
-import { firstFaultCommand, hasOnlyDamage, secondFaultCommands } from './round-faults.ts'
+import { DEFAULT_WITHIN_MS } from '../language/parser/expectation-parser.ts'
+import { allows, chaosStart, FAULT_SECONDS, hasExternalNodes, type Round } from './round.ts'
+import { firstFaultCommand, hasOnlyDamage, secondFaultCommands, untilFirstFault } from './round-faults.ts'
 import { burstLoad, damageLoad, firstLoad, impatientLoad, keepsLoad, patientLoad, quietLoad, secondLoad, USUAL_RATE } from './round-load.ts'
 import { hasOwnRequests, labSubject, RECOVERY_SECONDS, recoveryCommands } from './round-recovery.ts'
 
@@ -21,11 +22,14 @@ const COLD_START_SECONDS = 90
 /** The most that a turn takes beyond its fault, in failovers: the end of its episode, and a calm period without service. */
 const FAILOVERS_BETWEEN_TURNS = 4
 const MAX_TURNS = 9
+const MIN_GRACE_SECONDS = DEFAULT_WITHIN_MS / 1000
 
 /** A change to a seed's first part would keep the commands that were printed for earlier failures from finding them. */
 export function firstPart(round: Round): string[] {
   const { mode, seconds } = round
   const acked = labSubject(mode, 'acked')
+  // One fault may fill all of a short part, which then goes on for up to the usual length.
+  const graceTime = seconds < FAULT_SECONDS ? ` within ${Math.max(MIN_GRACE_SECONDS, FAULT_SECONDS - seconds)}s` : ''
   return [
     firstLoad(round),
     '# no verdict if this fails: the system served no request before the first fault',
@@ -34,7 +38,8 @@ export function firstPart(round: Round): string[] {
     firstFaultCommand(round),
     `wait ${seconds}s`,
     '# no verdict if this fails: the system served too few requests during the faults',
-    `expect ${acked} >= ${servedWithin(round, seconds)}`,
+    `expect ${acked} >= ${servedWithin(round, seconds)}${graceTime}`,
+    ...untilFirstFault(round, seconds * 1000),
     'chaos stop',
     '# no verdict if this fails: no fault struck',
     `expect ${labSubject(mode, 'faults')} >= 1`,

@@ -2,7 +2,7 @@
 
 import { formatDuration } from '../../util/units.ts'
 import type { Round } from './round.ts'
-import { firstFaultCommand, secondFaultCommands } from './round-faults.ts'
+import { firstFaultCommand, secondFaultCommands, untilFirstFault } from './round-faults.ts'
 import { crashKinds, SECOND_PART_SHARE, strikeCommands, turnCommands } from './round-parts.ts'
 import { actionRecoveryCommands, labSubject } from './round-recovery.ts'
 import { longFaults, missingLongFaultPart, timeoutFaultPart } from './timed-parts.ts'
@@ -18,6 +18,7 @@ export function commandsWithoutLoad(round: Round): string[] {
     settle,
     firstFaultCommand(round),
     `wait ${round.seconds}s`,
+    ...untilFirstFault(round, round.seconds * 1000),
     'chaos stop',
     '# no verdict if this fails: no fault struck',
     `expect ${labSubject(round.mode, 'faults')} >= 1`,

@@ -12,7 +12,7 @@ import { whyUnknownAction } from '../language/commands/action-syntax.ts'
 import { optionsFromSettings } from '../run/options-from-settings.ts'
 import { UsageError } from '../usage-error.ts'
 
-const FAULT_SECONDS = 20
+export const FAULT_SECONDS = 20
 /** A system with long timeouts gets a longer round, which has room for this many failovers. */
 const MIN_FAILOVERS = 6
 /** A failure detector may take a multiple of its usual time: that of Erlang needs between 45 and 75 s. */

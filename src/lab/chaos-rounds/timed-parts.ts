@@ -2,6 +2,7 @@
 import { BACK_OFFS, DRAWN_KINDS, type FaultKind, HELD_KINDS } from '../../protocol/mode-chaos.ts'
 import { formatDuration } from '../../util/units.ts'
 import { allows, chaosStart, hasLoad, knowsLeaders, type Round } from './round.ts'
+import { faultsFor } from './round-faults.ts'
 import { LATE_LOADS, lateLoad, longFaultLoad, timeoutFaultLoad } from './round-load.ts'
 import { changeOfLoad, changeToPatientLoad, SECOND_PART_SHARE, turnCommands, untilServed, writeBack } from './round-parts.ts'
 import { labSubject, RECOVERY_SECONDS, recoveryCommands } from './round-recovery.ts'
@@ -85,13 +86,12 @@ export function slowEpisodesPart(round: Round): string[] {
   const drawn = round.random.shuffle(DRAWN_KINDS).filter((kind) => allows(round, kind))
   // The time suffices for only a few episodes, so the kinds that cause a failover come first.
   const kinds = new Set([...drawn.filter((kind) => HELD_KINDS.includes(kind)), ...drawn])
+  const start = chaosStart(round, `kinds=${[...kinds].join(',')}`, `failover=${formatDuration(round.choices.failoverMs ?? 0)}`)
   return [
     '# These faults follow the failover time.',
     ...changeOfLoad(round, () => lateLoad(round, LATE_LOADS.slowEpisodes, seconds * 1000)),
     ...writeBack(round),
-    chaosStart(round, `kinds=${[...kinds].join(',')}`, `failover=${formatDuration(round.choices.failoverMs ?? 0)}`),
-    `wait ${seconds}s`,
-    'chaos stop',
+    ...faultsFor(round, start, seconds * 1000),
     ...changeToPatientLoad(round, 'inTurn'),
     ...recoveryCommands(round),
   ]

@@ -3,8 +3,8 @@
 import type { Mode } from '../../protocol/mode.ts'
 import { formatReportDuration } from '../../report/formats/reporter-phrases.ts'
 import { describeSearch, findingCommandLines } from '../../report/formats/search-phrases.ts'
+import { warningsOfScope } from '../../report/protocol-warnings.ts'
 import type { CaseResult, SearchCoverage, SuiteResult } from '../../report/result.ts'
-import type { LabWarning } from '../../report/warning.ts'
 import { replayCommandLine, subjectCommandLine } from '../../sim/cli/replay-command-line.ts'
 import { formatUnknownShare, simExitCode } from '../../sim/cli/sim-command.ts'
 import { describeFailure, explainRule } from '../../sim/invariants/rule-meanings.ts'
@@ -38,6 +38,9 @@ export interface SearchRequest {
   readonly shard: CiSlice | undefined
   readonly patience: number
   readonly strict: boolean | undefined
+  readonly hasRounds: boolean
+  /** Called if a check, rule or assertion had something to judge in the search. */
+  onJudged(): void
   readonly baseDir: string
   /** The command that repeats this search. */
   readonly reproduce: string
@@ -114,33 +117,40 @@ function leftOutOf({ checks }: SearchRequest, mode: SimulatedMode, { remarks, to
 }
 
 /**
- * Undecided seeds are a warning, because the rounds may still judge code that the simulator cannot run. A search in which no seed was
- * decided does not pass.
+ * If rounds follow, they give the verdict on what the search could not decide, since they can run code that the simulator cannot.
+ * Otherwise the search has the verdict that `sim` would give.
  */
 function suiteWithoutFinding(
-  { strict, print }: SearchRequest,
+  { strict = true, hasRounds, onJudged, print }: SearchRequest,
   counted: SuiteResult & { readonly search: SearchCoverage },
   summary: SeedRangeSummary,
   guided: GuidedShare | null,
 ): SuiteResult {
-  const moreUndecided = guided?.counts.undecided.length ?? 0
-  const isDecided = summary.valid > 0 && simExitCode(summary) === exit.passed && moreUndecided === 0
-  const warned = isDecided
-    ? counted
-    : { ...counted, warnings: [undecidedWarning(summary, moreUndecided)], ...(strict === true && { strict }) }
-  if (summary.valid === 0) return skippedSuite(warned, 'the search, since none of its seeds has a verdict')
+  const undecided = whyUndecided(summary, guided?.counts.undecided.length ?? 0)
+  if (undecided !== null && !hasRounds) {
+    print([`  ? ${HEADING}`, `    no verdict: ${undecided}`])
+    return withCase(counted, 'unknown', `no verdict: ${undecided}`)
+  }
+  const scoped = { ...counted, outOfScope: [...(counted.outOfScope ?? []), ...(undecided === null ? [] : [undecided])] }
+  if (summary.valid === 0) return skippedSuite(scoped, `the search, since ${undecided}`)
+  const warnings = warningsOfScope(summary.remarks)
+  if (warnings.length === 0) onJudged()
+  if (warnings.length > 0 && hasRounds) return skippedSuite(scoped, 'the search, since no check, rule or assertion judged its seeds')
   const coverage = describeSearch(counted, counted.search)
   print([`  ✓ ${HEADING}  ${formatReportDuration(summary.seconds * 1000)}`, `  no rule is broken in ${coverage}`])
-  return withCase(warned, 'passed', null)
+  return withCase({ ...scoped, ...(warnings.length > 0 && { warnings }), ...(strict && { strict }) }, 'passed', null)
 }
 
-function undecidedWarning({ done, valid, thin, remarks }: SeedRangeSummary, moreUndecided: number): LabWarning {
-  const reasons = formatRefusals(remarks).slice(0, 1)
+/** `moreUndecided` counts the runs of the guided search that have no verdict. Returns null if the search has one. */
+function whyUndecided(summary: SeedRangeSummary, moreUndecided: number): string | null {
+  const { done, valid, thin, remarks } = summary
+  if (valid > 0 && simExitCode(summary) === exit.passed && moreUndecided === 0) return null
+  const reasons = formatRefusals({ ...remarks, notes: [] }).slice(0, 1)
   if (thin.length > 0) reasons.push(`in ${thin.length} of them too few operations succeeded, as in seed ${thin[0]}`)
   if (moreUndecided > 0) reasons.push(`the guided search has ${plural(moreUndecided, 'run')} without one`)
   const count =
     done === 0 ? 'no seed of the search ended in time' : `${done - valid} of the search's ${plural(done, 'seed')} have no verdict`
-  return { code: 'undecided-seeds', message: [count, ...reasons].join('; ') }
+  return [count, ...reasons].join('; ')
 }
 
 async function failedSuite(request: SearchRequest, counted: SuiteResult, subject: SearchSubject, failed: Failure): Promise<SuiteResult> {

@@ -37,19 +37,12 @@ export function coverageAfter(before: ChaosCoverage | undefined, event: LabEvent
   return isFailover ? { ...before, failovers: failovers + 1 } : before
 }
 
-/** An action that succeeds in a smaller share of its runs has met hardly any fault. */
-const RARE_SHARE = 0.05
-
 export function actionWarnings(coverage: ChaosCoverage | undefined): LabWarning[] {
-  return Object.entries(coverage?.actions ?? {}).flatMap(([name, { runs, successes, lastError }]): LabWarning[] => {
-    const advice = `Try it without faults. Its last answer: ${lastError}`
-    if (successes === 0)
-      return [
-        { code: 'action-never-succeeded', message: `"${name}" did not succeed in ${plural(runs, 'run')}, so it was not tested. ${advice}` },
-      ]
-    const message = `"${name}" succeeded in only ${successes} of ${runs} runs, so it was hardly tested. ${advice}`
-    return successes < RARE_SHARE * runs ? [{ code: 'action-rarely-succeeded', message }] : []
-  })
+  const unsuccessful = Object.entries(coverage?.actions ?? {}).filter(([, { successes }]) => successes === 0)
+  return unsuccessful.map(([name, { runs, lastError }]) => ({
+    code: 'action-never-succeeded',
+    message: `"${name}" did not succeed in ${plural(runs, 'run')}, so it was not tested. Try it without faults. Its last answer: ${lastError}`,
+  }))
 }
 
 /** A kind counts as excluded only if no `chaos start` of the lab could use it. */

@@ -229,7 +229,7 @@ async function runTask(
 ): Promise<TaskOutcome> {
   if ('schedule' in task) {
     const { runScheduleSuite } = await import('./schedule-suite.ts')
-    const result = await runScheduleSuite(task, reportMasked, signal)
+    const result = await runScheduleSuite({ ...task, strict: request.strict }, reportMasked, signal)
     return { result, masked: result, unkept: [], answers: [] }
   }
   const { source, labRun, timing, of } = task

@@ -33,6 +33,14 @@ export interface SimReport extends SeedRemarks {
   readonly coverage?: readonly SituationCount[]
   /** With `--for`. `seeds` is then the seed of the search, `done` counts all its runs, and `invalid` holds the seed that repeats its finding. */
   readonly search?: SearchReport
+  /** Only if no seed failed. With `strict`, a warning costs the verdict. */
+  readonly warnings?: readonly SimWarning[]
+  readonly strict?: true
+}
+
+export interface SimWarning {
+  readonly code: 'nothing-judged'
+  readonly message: string
 }
 
 /** The counts that reports of earlier versions lack. */
@@ -73,6 +81,8 @@ export const isSimReport = fields<SimReport>({
   whyUnknown: optional(list(fields<UndecidedSeed>({ seed: number, why: text, isRefusal: boolean }))),
   notes: optional(list(text)),
   ...SEED_SCOPE_FIELDS,
+  warnings: optional(list(fields<SimWarning>({ code: oneOf('nothing-judged'), message: text }))),
+  strict: optional(boolean),
   coverage: optional(list(fields<SituationCount>({ name: text, about: text, seeds: number }))),
   search: optional(
     fields<SearchReport>({

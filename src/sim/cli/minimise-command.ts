@@ -9,10 +9,12 @@ import { plural } from '../../util/plural.ts'
 import { explainStall } from '../liveness/stall-explanation.ts'
 import { runWithPauses } from '../runner/interruptible.ts'
 import { formatRefusals } from '../runner/seed-remarks.ts'
+import type { WarningRule } from '../runner/seed-scope.ts'
 import { noScheduleMessage, scheduleOfDirectedScenario } from '../schedule/directed-schedule.ts'
 import { describeSchedule } from '../schedule/saved-schedule.ts'
 import { recordSeed } from '../schedule/seed-schedule.ts'
 import { DEFAULT_LIMIT_MS, type ScheduleShrinkOptions, type ShrunkSchedule, shrinkSchedule } from '../shrinking/schedule-shrinker.ts'
+import { simulate } from '../simulate.ts'
 import { drawSimTest } from '../simulation.ts'
 import { printSummary } from './print-summary.ts'
 import { replayCommandLine } from './replay-command-line.ts'
@@ -24,7 +26,7 @@ export type MinimiseLimits = Pick<ScheduleShrinkOptions, 'limitMs' | 'onProgress
 const MAX_PRINTED_STEPS = 300
 
 /** Shrinks the seed's failure, prints the trace, and saves it if asked to. Returns the exit code. */
-export async function runMinimiseCommand(args: SaveArgs, seed: number, limits: MinimiseLimits = {}): Promise<number> {
+export async function runMinimiseCommand(args: SaveArgs & WarningRule, seed: number, limits: MinimiseLimits = {}): Promise<number> {
   const { mode, bug = 'none', signal, print } = args
   const { schedule, violation, refusal, repeats } = await runWithPauses(recordSeed({ mode, seed, bug }))
   const shrunk = violation !== null && repeats ? await shrinkSchedule({ mode, bug, schedule, signal, ...limits }) : null
@@ -39,7 +41,20 @@ export async function runMinimiseCommand(args: SaveArgs, seed: number, limits: M
   }
   await saveSeed(args, seed, shrunk)
   if (refusal !== null) return exit.unknown
-  return signal?.aborted === true ? exit.interrupted : violation === null ? exit.passed : exit.failed
+  if (signal?.aborted === true) return exit.interrupted
+  return violation === null ? judgeUnbrokenSeed(args, seed) : exit.failed
+}
+
+/** A seed that breaks no rule may still have no verdict. */
+function judgeUnbrokenSeed(args: SaveArgs & WarningRule, seed: number): number {
+  const { mode, bug = 'none', print } = args
+  const { verdict, violation, whyUndecided, scope = {} } = simulate({ mode, seed, bug, rowsOnDemand: true })
+  if (violation !== undefined) {
+    print(`in another run of seed ${seed}, "${violation.invariant}" is broken: ${violation.why}`)
+    return exit.failed
+  }
+  if (verdict !== 'valid') print(`seed ${seed} has no verdict, because ${whyUndecided ?? 'too few operations succeeded, or no read did'}`)
+  return args.applyWarnings(verdict === 'valid' ? exit.passed : exit.unknown, scope)
 }
 
 /** Like `runMinimiseCommand`, for the hand-written scenario of a built-in mode's bug. */

@@ -8,6 +8,8 @@ import type { SimOverrides } from '../simulation.ts'
 export interface SeedChoice extends SimOverrides {
   readonly mode: Mode
   readonly bug?: string | undefined
+  /** Whether a warning costs the verdict. Default: true. */
+  readonly strict?: boolean | undefined
 }
 
 export function replayCommandLine(choice: SeedChoice, seed: number, command: 'sim' | 'debug' = 'sim'): string {
@@ -16,7 +18,7 @@ export function replayCommandLine(choice: SeedChoice, seed: number, command: 'si
 
 /** Returns a command that names the mode, its configuration and its bug, with these other flags before the bug. */
 export function subjectCommandLine(
-  { mode, bug, nodes, settings, scenario }: SeedChoice,
+  { mode, bug, nodes, settings, scenario, strict }: SeedChoice,
   command: 'sim' | 'debug',
   flags: readonly string[],
 ): string {
@@ -26,6 +28,7 @@ export function subjectCommandLine(
   if (scenario !== undefined) words.push(`--scenario ${shellQuote(scenario)}`)
   words.push(...flags)
   if (bug !== undefined) words.push(`--bug ${shellQuote(bug)}`)
+  if (strict === false && command === 'sim') words.push('--no-strict')
   return words.join(' ')
 }
 

@@ -7,12 +7,13 @@ import { exit } from '../../util/exit-code-table.ts'
 import { commandHint, shellQuote } from '../../util/io/command-hint.ts'
 import { explainStall } from '../liveness/stall-explanation.ts'
 import { runWithPauses } from '../runner/interruptible.ts'
+import type { WarningRule } from '../runner/seed-scope.ts'
 import { formatDeparture, runRegressionTest, type SavedRun } from '../schedule/regression-test.ts'
 import { MAX_OUTCOMES } from '../schedule/saved-schedule.ts'
 import { printSummary } from './print-summary.ts'
 import { type SaveArgs, saveScheduleRun } from './save-run.ts'
 
-export async function runScheduleCommand(args: SavedRun & SaveArgs & { readonly file: string }): Promise<number> {
+export async function runScheduleCommand(args: SavedRun & SaveArgs & WarningRule & { readonly file: string }): Promise<number> {
   const { file, schedule, print } = args
   const result = runRegressionTest(args)
   const made = { ...schedule, choices: result.run.choices }
@@ -39,5 +40,5 @@ export async function runScheduleCommand(args: SavedRun & SaveArgs & { readonly 
   ]
   for (const line of lines) print(line)
   await saveScheduleRun(args, made, `splitbrain sim --schedule ${shellQuote(file)}`)
-  return exit[result.status]
+  return args.applyWarnings(exit[result.status], result)
 }

@@ -8,7 +8,7 @@ import { plural } from '../../util/plural.ts'
 import { parseSeed } from '../../util/seed-range.ts'
 import { explainRule } from '../invariants/rule-meanings.ts'
 import { formatRefusals, formatRepeated } from '../runner/seed-remarks.ts'
-import { formatScope } from '../runner/seed-scope.ts'
+import { formatScope, type WarningRule } from '../runner/seed-scope.ts'
 import { type SearchCounts, totalWork } from '../search/search-types.ts'
 import { runSearch, type SearchOptions, type SearchSummary } from '../search/search-workers.ts'
 import { shrinkSchedule } from '../shrinking/schedule-shrinker.ts'
@@ -23,7 +23,7 @@ export interface SearchLimits {
   showProgress?(text: string): boolean
 }
 
-export interface SearchCommandArgs extends SaveArgs, Pick<SearchOptions, 'shard' | 'repeatAll' | 'workerFile'> {
+export interface SearchCommandArgs extends SaveArgs, WarningRule, Pick<SearchOptions, 'shard' | 'repeatAll' | 'workerFile'> {
   /** The seed of the search. By default it is random. */
   readonly seeds?: string | undefined
   readonly jobs?: number | undefined
@@ -73,7 +73,9 @@ export async function runSearchCommand(args: SearchCommandArgs, { limitMs, showP
     if (why !== null) print(`sim: no verdict, because ${why}`)
     else print(`sim: no violation found${isInterrupted ? ' so far' : ''}. This is not a proof: a longer search may find one`)
     if (args.out !== undefined || args.save !== undefined) print('sim: nothing was saved')
-    return isInterrupted ? exit.interrupted : counts.undecided.length > 0 || why !== null ? exit.unknown : exit.passed
+    if (isInterrupted) return exit.interrupted
+    const isDecided = counts.undecided.length === 0 && why === null
+    return args.applyWarnings(isDecided ? exit.passed : exit.unknown, counts.remarks)
   }
   print(`sim: a run broke "${found.violation.invariant}". Minimising it`)
   if (found.schedule !== undefined) print(`sim: it was a guided run, which takes only its cluster from seed ${found.seed}`)

@@ -12,7 +12,7 @@ import { explainStuckSeed } from '../liveness/stall-explanation.ts'
 import { runWithPauses } from '../runner/interruptible.ts'
 import { defaultSettings } from '../runner/scenario.ts'
 import { formatRefusals, formatRepeated } from '../runner/seed-remarks.ts'
-import { formatScope } from '../runner/seed-scope.ts'
+import { formatScope, type WarningRule } from '../runner/seed-scope.ts'
 import { runSeeds, type SeedRangeSummary } from '../runner/seed-worker-pool.ts'
 import { namesOwnScenario } from '../schedule/directed-schedule.ts'
 import { type SimOptions, type SimResult, simulate } from '../simulate.ts'
@@ -25,7 +25,7 @@ import { type SaveArgs, saveSeed } from './save-run.ts'
 import { runSearchCommand, type SearchLimits } from './search-command.ts'
 import { countSituations, coverageTable, isCovered } from './situation-coverage.ts'
 
-export interface SimCommandArgs extends SaveArgs {
+export interface SimCommandArgs extends SaveArgs, WarningRule {
   /** The mode, with the simulation for these overrides. */
   readonly mode: SimulatedMode
   /** The seeds to run: an inclusive range `A..B`, or a single seed. A search takes one seed or none. */
@@ -52,7 +52,7 @@ const MAX_SEEDS = 10_000_000
 /** A seed with too few successful operations proves nothing. If more than this fraction of seeds are like that, the result is undecided. */
 const MAX_VACUOUS_SHARE = 0.05
 
-/** Runs the seeds. Exit code: 0 passed, 1 violation, 2 usage error, 4 undecided (a refusal, a checker gave up, or too few successes). */
+/** Runs the seeds. Exit code: 0 passed, 1 violation, 2 usage error, 4 undecided (a refusal, a checker gave up, too few successes, or a warning). */
 export async function runSimCommand(args: SimCommandArgs): Promise<number> {
   const { mode, signal, print } = args
   const { seeds = '1' } = args
@@ -97,7 +97,7 @@ export async function runSimCommand(args: SimCommandArgs): Promise<number> {
       return exit.usage
     }
     if (args.minimise) return runMinimiseCommand(args, from, args.minimiseLimits)
-    const code = traceSeed(seedOptions(from), print)
+    const code = traceSeed(seedOptions(from), args)
     await saveSeed(args, from)
     return code
   }
@@ -139,12 +139,13 @@ export async function runSimCommand(args: SimCommandArgs): Promise<number> {
     summary.invalid.length === 0 ? [...formatScope(remarks), ...formatUnknownShare(mode, summary.totals)].map((line) => `sim: ${line}`) : []
   for (const line of [...formatRefusals(remarks), ...formatRepeated(remarks, done), ...scope, ...formatSummary(summary)]) print(line)
   if (simExitCode(summary) === exit.unknown) explainThinSeeds(args, summary)
-  if (coverage === undefined || isCovered(coverage)) return simExitCode(summary)
+  const code = summary.invalid.length > 0 ? exit.failed : args.applyWarnings(simExitCode(summary), remarks)
+  if (coverage === undefined || isCovered(coverage)) return code
   // A refused seed stops early, so it cannot show that a situation never occurs.
-  if (remarks.refusals !== undefined) return simExitCode(summary)
+  if (remarks.refusals !== undefined) return code
   if (args.shard === undefined) return exit.failed
   print('sim: this shard ran only some of the seeds. To check the coverage of all shards together, run "splitbrain join"')
-  return simExitCode(summary)
+  return code
 }
 
 export function parseSeeds(text: string): readonly [number, number] | null {
@@ -164,8 +165,9 @@ export function overrideProblem(mode: SimulatedMode, { nodes, settings, scenario
   return mode.validateSettings?.({ ...defaultSettings(mode), ...settings }, nodes ?? mode.topology?.defaultNodeCount ?? 1) ?? null
 }
 
-function traceSeed(options: SimOptions, print: (line: string) => void): number {
+function traceSeed(options: SimOptions, args: SimCommandArgs): number {
   const { seed } = options
+  const { print } = args
   const result = simulate({ ...options, onRow: (row) => print(row) })
   const { violation, verdict, scenario, traceHash, stats } = result
   if (violation !== undefined) {
@@ -179,7 +181,8 @@ function traceSeed(options: SimOptions, print: (line: string) => void): number {
   print(
     `seed ${seed} ${verdict}: ${scenario}; ${stats.opsOk} ok, ${stats.opsInfo} unknown, ${formatCounters(stats.marks)}; trace ${traceHash}`,
   )
-  return verdict === 'invalid' ? exit.failed : verdict === 'valid' ? exit.passed : exit.unknown
+  if (verdict === 'invalid') return exit.failed
+  return args.applyWarnings(verdict === 'valid' ? exit.passed : exit.unknown, result.scope ?? {})
 }
 
 function createProgressPrinter(print: (line: string) => void, total: number): (done: number, invalid: readonly number[]) => void {

@@ -1,7 +1,7 @@
-/** What valid seeds did not test: timers that no fault outlasted, and operations that were not served or not checked. None changes a verdict. */
+/** What valid seeds did not test: timers that no fault outlasted, and operations that were not served or not checked. */
 import { groupBy } from '../../util/group-by.ts'
 import { plural } from '../../util/plural.ts'
-import { fields, list, number, optional, text } from '../../util/schema.ts'
+import { boolean, fields, list, number, optional, text } from '../../util/schema.ts'
 
 const MAX_TIMERS = 10
 const MAX_PRINTED_TIMERS = 3
@@ -26,6 +26,8 @@ export interface UnservedOperation {
 
 /** Only the seeds of a protocol of the public API have a scope. An empty list is absent, unless noted. */
 export interface SeedScope {
+  /** Whether a check, rule or assertion had anything to judge in some seed. Absent if no seed ran to its end. Only this changes a verdict. */
+  readonly hasJudged?: boolean
   /** The longest time for which a fault kept a process or a link out of service. */
   readonly longestFaultMs?: number
   /** The timers that are at least that long, the longest first. */
@@ -37,7 +39,13 @@ export interface SeedScope {
   readonly notSent?: readonly string[]
 }
 
+export interface WarningRule {
+  /** Prints the warnings about runs without a violation, whose checks gave this exit code. Returns the command's exit code. */
+  applyWarnings(code: number, runs: { readonly hasJudged?: boolean | undefined }): number
+}
+
 export const SEED_SCOPE_FIELDS = {
+  hasJudged: optional(boolean),
   longestFaultMs: optional(number),
   timersNotOutlasted: optional(list(fields<TimerLength>({ name: text, ms: number, node: text }))),
   notServed: optional(
@@ -62,7 +70,9 @@ export function mergeScopes(scopes: readonly SeedScope[]): SeedScope {
   }))
   const notChecked = [...new Set(scopes.flatMap((scope) => scope.notChecked ?? []))].sort()
   const [someNotSent, ...otherNotSent] = scopes.flatMap(({ notSent }) => (notSent === undefined ? [] : [notSent]))
+  const judged = scopes.flatMap(({ hasJudged }) => hasJudged ?? [])
   return {
+    ...(judged.length > 0 && { hasJudged: judged.includes(true) }),
     ...(faultsMs.length > 0 && { longestFaultMs }),
     ...(timersNotOutlasted.length > 0 && { timersNotOutlasted }),
     ...(notChecked.length > 0 && { notChecked }),

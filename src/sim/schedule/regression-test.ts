@@ -2,6 +2,7 @@
 
 import type { Step } from '../../events/step-types.ts'
 import { plural } from '../../util/plural.ts'
+import { withPureGlobals } from '../invariants/determinism-guard.ts'
 import { compareRuns, type DigestedRun } from '../invariants/replay-check.ts'
 import { describeRefusal } from '../runner/refusal-log.ts'
 import type { SimViolation } from '../runner/run-violation.ts'
@@ -20,6 +21,8 @@ export interface RegressionResult {
   /** One sentence: the violation, the reason for `unknown`, or what was checked. */
   readonly why: string
   readonly violation: SimViolation | null
+  /** Whether a check, rule or assertion had anything to judge. Only a run that passed has it, and none of a core mode. */
+  readonly hasJudged?: boolean | undefined
   readonly departure: Departure | null
   /** Says how many saved choices could not be made; null if all could. */
   readonly skipped: string | null
@@ -92,7 +95,8 @@ function judgeReplay(replay: SavedReplay, { schedule, violates }: SavedRun): Reg
   if (run.refusal !== null) return { ...found, status: 'unknown', why: describeRefusal(run.refusal) }
   const doubt = staleReason(replay, made) ?? undecidedReason(run)
   if (doubt !== null) return { ...found, status: 'unknown', why: doubt }
-  return { ...found, status: 'passed', why: `no rule is broken in ${plural(made, 'step')}, or in the recovery phase` }
+  const hasJudged = withPureGlobals(() => run.test.hasJudged?.())
+  return { ...found, hasJudged, status: 'passed', why: `no rule is broken in ${plural(made, 'step')}, or in the recovery phase` }
 }
 
 /** Returns the lines that tell of a departure, for a person. */

@@ -14,6 +14,7 @@ import { toModeRequest } from '../mode.ts'
 import { copyJson } from '../plain-data.ts'
 import { explainError, isLimit, ProtocolMistake, suggest } from '../protocol-errors.ts'
 import type { Program } from '../resolved-definition.ts'
+import { watchedEntry, watchedWorld } from '../rule-evidence.ts'
 import type { MessageFilter } from './message-filters.ts'
 import type { ObservedCluster } from './observed-cluster.ts'
 
@@ -79,13 +80,14 @@ class ScriptRunner extends ClusterCommands {
     super(context.phase.world)
     this.#context = context
     const { program, cluster, seed } = context
+    const world = watchedWorld(cluster.world, cluster.onAssertion)
     this.script = {
-      world: cluster.world,
+      world,
       random: seededRandom(`${seed}/script`),
       request: (...request) => this.#begin(...request)(),
       begin: (...request) => this.#begin(...request),
       wait: (ms) => void this.wait(ms),
-      until: (what, condition, withinMs = UNTIL_TIMEOUT_MS) => this.until(what, () => condition(cluster.world), withinMs),
+      until: (what, condition, withinMs = UNTIL_TIMEOUT_MS) => this.until(what, () => condition(world), withinMs),
       kill: (id) => this.kill(id),
       powercut: (id) => this.powercut(id),
       wipe: (id) => {
@@ -170,7 +172,7 @@ class ScriptRunner extends ClusterCommands {
   }
 
   #begin(...[client, request, timeoutMs]: Parameters<Script['begin']>): () => HistoryEntry {
-    const { program, phase, history } = this.#context
+    const { program, phase, cluster, history } = this.#context
     requireName('operation', request?.f, program.operations)
     if (!isClient(client)) throw new ProtocolMistake(`${JSON.stringify(client)} is not a client. Name one such as c1`)
     const withinMs = requireTime(timeoutMs ?? program.operations[request.f]?.timeoutMs ?? REQUEST_TIMEOUT_MS)
@@ -185,7 +187,7 @@ class ScriptRunner extends ClusterCommands {
       throw new ProtocolMistake(`${client} is still busy with an operation. Wait for its end, or use another client`)
     return () => {
       if (!hasEnded) this.wait(withinMs + 1_000, () => hasEnded)
-      return history[index] as HistoryEntry
+      return watchedEntry(history[index] as HistoryEntry, cluster.onAssertion)
     }
   }
 

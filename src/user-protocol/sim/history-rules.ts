@@ -49,8 +49,13 @@ export function checkHistory(
 export function uncheckedOperations(program: Program, entries: readonly HistoryEntry[]): string[] {
   const { history, guarantees } = program.definition
   if (Object.keys({ ...history, ...guarantees }).length > 0) return []
-  const judged = program.checks.flatMap((name) => checkers.get(name) ?? []).flatMap(operationsJudgedBy)
-  return [...new Set(entries.map(({ f }) => f))].filter((f) => !isBuiltIn(program, f) || !judged.includes(f))
+  return [...new Set(entries.map(({ f }) => f))].filter((f) => !hasCheck(program, f))
+}
+
+/** Whether one of the protocol's built-in checks judges the results of this operation. */
+export function hasCheck(program: Program, f: string): boolean {
+  const specs = program.checks.flatMap((name) => checkers.get(name) ?? [])
+  return isBuiltIn(program, f) && specs.some((spec) => operationsJudgedBy(spec).includes(f))
 }
 
 function isBuiltIn(program: Program, f: string): boolean {

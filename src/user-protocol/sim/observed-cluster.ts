@@ -79,6 +79,11 @@ export class ObservedCluster {
   readonly time = new TimeUse()
   /** See `SimOverrides.refusalsAreMistakes`. Set it before the run. */
   refusalsAreMistakes = false
+  /** Whether a handler has called `me.assert`, or a scenario has read a result or a state. */
+  hasAsserted = false
+  readonly onAssertion = (): void => {
+    this.hasAsserted = true
+  }
   /** The value of the lie's setting for each node that lies or has lied. */
   readonly #lies = new Map<Id, string>()
   readonly #incarnations = new Map<Id, number>()
@@ -252,6 +257,7 @@ export class ObservedCluster {
         this.time.onClockRead()
         if (call !== undefined) call.hasReadClock = true
       },
+      onAssertion: this.onAssertion,
       onGiveUp: (op) => {
         this.#run?.addRow?.(`${id} ${formatGiveUp(op)}`)
         onHandler?.({ cause: formatGiveUp(op), givesUp: true }, id)

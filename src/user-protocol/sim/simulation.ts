@@ -30,6 +30,7 @@ import { evaluateGuarantee, type GuaranteePart } from '../guarantees.ts'
 import { programOf } from '../mode.ts'
 import { isLimit, outsideVariable, ProtocolMistake } from '../protocol-errors.ts'
 import { hasObjectRole, ownInstance, type Program } from '../resolved-definition.ts'
+import { judgesHistory, judgesRun, judgesWorld } from '../rule-evidence.ts'
 import { witnessOfRule } from '../rule-witness.ts'
 import { firstBrokenRule } from '../rules-and-workload.ts'
 import { calmScenario } from './calm-scenario.ts'
@@ -37,7 +38,7 @@ import { configureSeed } from './configuration.ts'
 import { runScenario, type ScriptFailure } from './directed-script.ts'
 import { FinalOperations } from './final-operations.ts'
 import { FinalRequests, POLL_US } from './final-requests.ts'
-import { checkHistory, uncheckedOperations } from './history-rules.ts'
+import { checkHistory, hasCheck, uncheckedOperations } from './history-rules.ts'
 import { type ControlRun, lastsWithoutFaults } from './lasting-refusals.ts'
 import { drawLiarFaults } from './liars.ts'
 import { drawLongFaults } from './long-fault-plan.ts'
@@ -131,6 +132,8 @@ class CustomSimTest implements SimTest {
   #hasReadBacks = false
   #hasLongFaults = false
   #faultsEndedUs = 0
+  /** Whether the built-in checks have found the history valid. */
+  #hasPassedChecks = false
   /** A violated guarantee or a failure to recover. It is reported after the history check, since a wrong answer is often the cause. */
   #deferred: Violation | null = null
   /** Why the final operations did not succeed. */
@@ -327,6 +330,22 @@ class CustomSimTest implements SimTest {
     ])
   }
 
+  /** That the requests end, as `recovers` and `progress` demand, says nothing about their results. */
+  hasJudged(): boolean {
+    const { definition } = this.#program
+    const { entries } = this.workload
+    const succeeded = new Set(entries.filter(({ outcome }) => outcome === 'ok').map(({ f }) => f))
+    const ofStates = [...Object.values(definition.always ?? {}), ...Object.values(definition.atEnd ?? {})]
+    return (
+      this.#control !== null ||
+      this.#cluster.hasAsserted ||
+      (this.#hasPassedChecks && [...succeeded].some((f) => hasCheck(this.#program, f))) ||
+      judgesWorld(ofStates, this.#cluster.world) ||
+      judgesHistory(definition, entries) ||
+      judgesRun(definition, this.#cluster.toRun(entries))
+    )
+  }
+
   removeDeadline(client: EndpointId): void {
     this.#cluster.removeDeadline(client)
   }
@@ -393,6 +412,7 @@ class CustomSimTest implements SimTest {
   checkHistory(history: readonly HistoryEvent[]): HistoryCheckResult | null {
     if (this.#control !== null) return null
     const result = checkHistory(this.#program, history, this.workload.entries)
+    this.#hasPassedChecks = result === null
     const failure = this.#builtInMistake() ?? this.#deferred
     if (failure !== null) throw failure
     if (this.#scriptFailure?.isAssertion === true && result?.verdict.verdict !== 'invalid') throw this.#scriptFailure.error

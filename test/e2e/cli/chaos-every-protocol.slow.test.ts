@@ -8,8 +8,6 @@ import { freshFolder, ROOT, runBuilt } from '../built-cli-runner.ts'
 const LONG = { timeout: 600_000 }
 /** These adapters show real bugs of their libraries, which only CI installs. */
 const FAILING = ['examples/libraries/liferaft.js', 'examples/libraries/yjs.js']
-/** This protocol serves too few requests in a short round to be judged. */
-const NEEDS_FULL_ROUND = 'examples/published-bugs/raft/protocol.ts'
 const HAS_LIBRARIES = existsSync(join(ROOT, 'examples/libraries/node_modules'))
 
 const isProtocol = (source) => /^export default .*\.define\(/m.test(source) && !source.includes('...base')
@@ -52,7 +50,7 @@ describe.each([
   const tagsOf = (name) => (inCi.includes(name) ? [] : ['deep'])
   for (const file of FILES)
     test(`takes ${file}`, { ...LONG, tags: tagsOf(file), skip: FAILING.includes(file) && !HAS_LIBRARIES }, async () => {
-      const { chaos, text } = await exitCodes(file, null, file === NEEDS_FULL_ROUND ? flags.replace(' --length 4s', '') : flags)
+      const { chaos, text } = await exitCodes(file, null, flags)
       expect(FAILING.includes(file) ? [0, 1] : [0], text).toContain(chaos)
     })
 

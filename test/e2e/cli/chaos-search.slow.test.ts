@@ -83,7 +83,7 @@ describe('a search without a finding', LONG, () => {
     expect([code, search.status, search.skipped]).toEqual([3, 'skipped', expect.stringContaining(setting.split('=')[0])])
   })
 
-  test('warns, and does not pass, if the simulator cannot run the code', async () => {
+  test('has no verdict if the simulator cannot run the code', async () => {
     const dir = freshFolder()
     const source = `import { readFileSync } from 'node:fs'
 import { protocol } from 'splitbrain/protocol'
@@ -92,7 +92,7 @@ const n1 = p.objectRole({}, { create: () => ({ text: readFileSync('mine.js', 'ut
 export default p.define({ roles: { n1 } })`
     writeFileSync(join(dir, 'mine.js'), source)
     const { code, err, search } = await chaos('--mode ./mine.js --seed 1 --rounds 0', dir)
-    expect([code, search.status, search.warnings.map(({ code }) => code)], err).toEqual([3, 'skipped', ['undecided-seeds']])
+    expect([code, search.status], err).toEqual([4, 'unknown'])
   })
 
   test('ends at ctrl-c with a result, and plays no round', async () => {

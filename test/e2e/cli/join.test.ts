@@ -10,6 +10,7 @@ import { withSimulation } from '../../../src/modes/load-simulation.ts'
 import { raft } from '../../../src/modes/raft/mode.ts'
 import { runSimCommand } from '../../../src/sim/cli/sim-command.ts'
 import { testContext } from '../../cli/fake-context.ts'
+import { outputTo } from '../../sim/command-output.ts'
 import { runBuilt } from '../built-cli-runner.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'splitbrain-join-'))
@@ -92,7 +93,7 @@ it('a sim shard with no seeds still writes a result, and another mode cannot fil
   const onReport = (one: object): void => {
     report = one
   }
-  await runSimCommand({ mode: await withSimulation(raft), seeds: '5', shard: { part: 1, of: 2 }, print: () => {}, onReport })
+  await runSimCommand({ mode: await withSimulation(raft), seeds: '5', shard: { part: 1, of: 2 }, ...outputTo([]), onReport })
   const part = (more = {}): string => written(JSON.stringify({ ...report, ...more }))
   expect((await cli(['join', part(), part({ shard: '2/2' })])).code).toBe(0)
   expect(await cli(['join', part(), part({ shard: '2/2', mode: 'dynamo' })])).toMatchObject({

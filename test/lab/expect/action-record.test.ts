@@ -33,8 +33,7 @@ test('a refusal lasts from a failure without a fault to the next success', () =>
 
 test.each([
   [0, ['action-never-succeeded']],
-  [3, ['action-rarely-succeeded']],
-  [60, []],
+  [3, []],
 ])('%i successes in 248 runs under chaos', (successes, codes) => {
   expect(actionWarnings({ actions: { move: { runs: 248, successes } } }).map(({ code }) => code)).toEqual(codes)
 })

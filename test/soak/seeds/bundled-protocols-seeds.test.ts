@@ -3,6 +3,7 @@ import { loadMode } from '../../../src/modes/load-mode.ts'
 import { withSimulation } from '../../../src/modes/load-simulation.ts'
 import { modeTable } from '../../../src/modes/mode-table.ts'
 import { runSimCommand } from '../../../src/sim/cli/sim-command.ts'
+import { outputTo } from '../../sim/command-output.ts'
 
 const BUNDLED = modeTable.filter(({ kind }) => kind === 'bundled').map(({ name }) => name)
 
@@ -12,7 +13,7 @@ async function sim(name: string, flags: object): Promise<void> {
     mode: await withSimulation(await loadMode(name)),
     seeds: '1..300',
     jobs: 1,
-    print: (line) => lines.push(line),
+    ...outputTo(lines),
     ...flags,
   })
   expect(code, lines.join('\n')).toBe(0)

@@ -8,6 +8,7 @@ import { runSimCommand } from '../../../src/sim/cli/sim-command.ts'
 
 const SOURCE = `
 import { protocol } from 'splitbrain/protocol'
+import { outputTo } from '../../sim/command-output.ts'
 const p = protocol()
 const n = p.role({ memory: { bad: false } }, { request(me, op) { me.memory.bad = me.bug('right') || me.bug('wrong'); me.ok(op) } })
 export default p.define({
@@ -30,7 +31,7 @@ test('--all-bugs tries scenarios first, and accepts only the stated rule', async
     seeds: '1..2',
     allBugs: true,
     jobs: 1,
-    print: (line) => lines.push(line),
+    ...outputTo(lines),
   })
   expect(lines.slice(0, 3)).toEqual([
     'right  caught by "good", in the scenario "one"',

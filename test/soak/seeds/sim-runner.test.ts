@@ -8,6 +8,7 @@ import { embedScripts } from '../../../src/build/embedded-scripts.mjs'
 import { parseSeeds, runSimCommand, simExitCode } from '../../../src/sim/cli/sim-command.ts'
 import { runSeeds } from '../../../src/sim/runner/seed-worker-pool.ts'
 import { simulate } from '../../../src/sim/simulate.ts'
+import { outputTo } from '../../sim/command-output.ts'
 import { raft } from '../../sim/simulated-modes.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'splitbrain-sim-'))
@@ -62,9 +63,9 @@ describe('running seeds on worker threads', () => {
 })
 
 describe('splitbrain sim', () => {
-  const command = async (args: Omit<Parameters<typeof runSimCommand>[0], 'mode' | 'print' | 'workerFile'>) => {
+  const command = async (args: Omit<Parameters<typeof runSimCommand>[0], 'mode' | 'print' | 'applyWarnings' | 'workerFile'>) => {
     const lines: string[] = []
-    const code = await runSimCommand({ mode: raft, ...args, workerFile, print: (line) => lines.push(line) })
+    const code = await runSimCommand({ mode: raft, ...args, workerFile, ...outputTo(lines) })
     return { code, text: lines.join('\n') }
   }
 

@@ -101,7 +101,7 @@ function whyNoNode(trials: readonly ActionTrial[]): string | null {
 }
 
 /** Returns null while the action has time left. It gets back the time that stalls of the machine have taken. */
-async function verdictIfOverdue({ run, session }: Scope, trial: ActionTrial, fromNs: number): Promise<Verdict | null> {
+async function verdictIfOverdue({ run }: Scope, trial: ActionTrial, fromNs: number): Promise<Verdict | null> {
   const { name, earlier, limitMs, failures } = trial
   const period = { fromNs, toNs: run.clock.nowNs() }
   const waitedMs = (period.toNs - fromNs) / 1e6
@@ -117,9 +117,8 @@ async function verdictIfOverdue({ run, session }: Scope, trial: ActionTrial, fro
   const damaged = [...run.damaged.keys()]
   if (damaged.length > 0) return nothingJudged(`${facts}, but the lab has damaged the files of ${damaged.join(' ')}`)
   if (trial.mayBeChance) {
-    const message = `${facts}. That may be chance, since it had succeeded in ${before} before. ${OPT_OUT}`
-    session.warn({ code: 'action-rarely-succeeded', message })
-    return nothingJudged(`${facts}, which may be chance. Its last answers: ${quoted(failures)}`)
+    const why = `${facts}. That may be chance, since it had succeeded in ${before} before. Its last answers: ${quoted(failures)}`
+    return { ...nothingJudged(why), notes: [OPT_OUT] }
   }
   if (isHindered) return nothingJudged(`${facts}, but the machine stalled for ${Math.round(stalledMs / 1000)} s of them`)
   const why = `${facts}, although it had succeeded in ${before} before. Its last answers: ${quoted(failures)}`

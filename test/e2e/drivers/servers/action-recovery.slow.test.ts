@@ -44,7 +44,7 @@ describe.runIf(process.platform === 'linux')('actions-recover', () => {
       'act n1 tidy number=1000',
       CHECK,
     ])
-    expect([code, suite.warnings?.map((warning) => warning.code)], err).toEqual([4, ['action-rarely-succeeded']])
+    expect([code, verdictOf(suite), suite.warnings], err).toEqual([4, 'unknown', undefined])
   })
 
   test('ends a round with a finding, whose report has the answer of the action', { tags: 'deep' }, async () => {
