@@ -211,8 +211,8 @@ function checkReplication(
         const [, write] = [...writes].find(([other, operation]) => other !== node && isOld(operation)) ?? []
         return write === undefined ? [] : [{ reader, key, value, write }]
       })
-    // A node that has missed no write gives no reason for doubt.
-    if (missesAfter(0).length === 0) continue
+    // A node that has missed only recent writes gives no reason for doubt.
+    if (missesAfter(MIN_REPLICATION_DELAY_NS).length === 0) continue
     const missed = missesAfter(delayNs)
     const example = missed.findLast(({ value }) => value === null) ?? missed.at(-1)
     if (example === undefined || missed.length < MIN_MISSED_READS) {

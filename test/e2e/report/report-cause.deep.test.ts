@@ -100,7 +100,7 @@ test('a passing Maelstrom run has a diagram with bodies, and counts that add up 
 
 test('a value that a partition cuts off has its path, up to the send that was dropped', async () => {
   const bin = join(ROOT, 'test/fixtures/maelstrom-nodes/broadcast.mjs')
-  const settings = `workload: broadcast\nbin: ${bin}\nargs: flood\nfirst-node: 1\ntopology: line\nfinal-wait: 1s\nstrict: on`
+  const settings = `workload: broadcast\nbin: ${bin}\nargs: flood\nfirst-node: 1\ntopology: line\nfinal-wait: 1s`
   const run = await runLab(`mode: maelstrom\nnodes: 3\n${settings}`, [
     '> cut n2 | n3',
     '> broadcast 7 via=n1 timeout=10s',

@@ -10,7 +10,7 @@ import { KEYS, type Kind, readsFrom, type Step, type Transaction, transactionOf,
 const NODES = ['n0', 'n1']
 
 /**
- * A strict run asks more of a single node than its model does, and gives no verdict until each node has returned another's write. So two
+ * A strict run asks more of a single node than its model does, and may give no verdict until each node has returned another's write. So two
  * nodes first read each other's writes, on keys that nothing else uses.
  */
 export function onTwoNodes(kind: Kind, model: Model): Reference {

@@ -28,7 +28,7 @@ describe.concurrent('maelstrom test', () => {
       node.on('topology', () => ({}))
       node.on('broadcast', ({ message }) => (messages.push(message), {}))
       node.on('read', () => (console.error(getPriority()), { messages }))`)
-    const child = start(process.execPath, [COMMAND, ...argsOf('--challenge 3d --node-count 2 --concurrency 1 --time-limit 4')], {
+    const child = start(process.execPath, [COMMAND, ...argsOf('--challenge 3d --time-limit 4')], {
       cwd: dir,
     })
     let out = ''
