@@ -17,7 +17,7 @@ function labOf(flaw: string, withinMs = 2_000, firstStep = 'put b 2 via=n1') {
 
 test.for([
   ['refuses reads', labOf('reads')],
-  ['refuses writes', labOf('writes', 2_000, 'put b 2 via=n2')],
+  ['refuses writes', labOf('writes', 2_000, 'put a 2 via=n2')],
   ['hangs', labOf('hangs')],
   ['warms up for longer than the stated time', labOf('warming')],
 ])('a node that %s did not recover', async ([, result]) => {

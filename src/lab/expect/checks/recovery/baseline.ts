@@ -32,7 +32,10 @@ export async function takeBaseline(run: Run, labRun: LabRun, signal: AbortSignal
   const { read, write } = nodeProbesOf(run.mode)
   if ((read === undefined && write === undefined) || !needsBaseline(labRun)) return
   if (run.mode.driver === undefined) {
-    if (read !== undefined) baseline.set(read.f, countWorking(await askAll(run, read, run.cluster.ids, PROTOCOL_TIMEOUT_MS)))
+    if (read === undefined) return
+    const answers = await askAll(run, read, run.cluster.ids, PROTOCOL_TIMEOUT_MS)
+    baseline.set(read.f, countWorking(answers))
+    run.recovery.haveAllNodesServed = answers.every(({ kind }) => kind === 'served')
     return
   }
   const endMs = run.clock.nowMs() + START_MS * run.options.patience
@@ -48,8 +51,9 @@ export async function takeBaseline(run: Run, labRun: LabRun, signal: AbortSignal
       hasChanged ||= count !== baseline.get(probe.f)
       hasServed ||= count > 0
       baseline.set(probe.f, count)
-      // A node that ignores requests costs one timeout.
-      nodes = nodes.filter((_, at) => answers[at]?.kind !== 'silent')
+      // A node that ignores requests costs only one timeout. If all ignore the first, the client program may have been slow to start.
+      const responsive = nodes.filter((_, at) => answers[at]?.kind !== 'silent')
+      if (responsive.length > 0 || round > 1 || probe !== probes[0]) nodes = responsive
     }
     const isOver = run.clock.nowMs() >= endMs || nodes.length === 0
     if (round > 1 && (isOver || (hasServed && !hasChanged))) break

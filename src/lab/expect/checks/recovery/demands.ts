@@ -50,7 +50,7 @@ export function keyDemands(run: Run, isChaos: boolean): readonly Demand[] {
   const served = new Set(operations.flatMap(({ outcome, key }) => (outcome === 'ok' ? [key] : [])))
   const promised = mustAnswerOf(run)
   const mayChangeData = isChaos || (run.mode.driver !== undefined && run.settings['keep-data'] !== 'on')
-  const writers = Math.max(nodesForEachKey(run, 'put'), writersBeforeFaults(run, operations))
+  const writers = Math.max(nodesForEachKey(run, 'put'), writersBeforeFaults(run))
   const failedFirst = [...latest.values()].sort((a, b) => Number(a.outcome === 'ok') - Number(b.outcome === 'ok'))
   const demands = failedFirst.flatMap(({ f, key, outcome, invoke }): Demand[] => {
     if (key === null || !(served.has(key) || promised.includes(f))) return []
@@ -102,11 +102,18 @@ function nodesForEachKey({ recovery, options }: Run, f: string): number {
   return recovery.baseline?.get(f) === options.nodes ? options.nodes : 1
 }
 
-/** A protocol's baseline has no write, so the history must tell. An operation of its own may have moved the leader. */
-function writersBeforeFaults({ mode, history }: Run, operations: readonly HistoryOperation[]): number {
-  if (mode.driver !== undefined || mode.data?.finalReads?.nodes !== 'all') return 1
-  const firstOwn = pairOperations(history.settle()).find(({ invoke }) => invoke.about !== undefined)
-  const endNs = Math.min(history.recorder.faults()[0]?.time ?? 0, firstOwn?.invoke.time ?? Number.POSITIVE_INFINITY)
-  const acknowledged = operations.flatMap(({ f, outcome, completion }) => (f === 'put' && outcome === 'ok' ? (completion ?? []) : []))
-  return new Set(acknowledged.flatMap(({ time, node }) => (time < endNs ? (node ?? []) : []))).size
+/**
+ * Returns the most nodes that acknowledged a `put` of one key before the first fault, since a protocol's baseline has no write. Different
+ * keys may have different owners. A protocol that redirects may have had an election, and an operation of its own may have moved the leader.
+ */
+function writersBeforeFaults({ recovery, history }: Run): number {
+  if (!recovery.haveAllNodesServed) return 1
+  const firstFaultNs = history.recorder.faults()[0]?.time ?? 0
+  const writers = new Map<string | null, Set<string>>()
+  for (const { f, key, outcome, invoke, completion } of pairOperations(history.settle())) {
+    if (invoke.about !== undefined || invoke.time >= firstFaultNs) break
+    if (f !== 'put' || outcome !== 'ok' || completion?.node === undefined || completion.time >= firstFaultNs) continue
+    writers.set(key, (writers.get(key) ?? new Set<string>()).add(completion.node))
+  }
+  return [...writers.values()].reduce((most, { size }) => Math.max(most, size), 1)
 }

@@ -16,8 +16,14 @@ export function recoveryMs(run: Run): number {
   return (recoveryTimeOf(run.mode, run.settings, run.cluster.ids.length).ms + run.backOffMs) * run.options.patience
 }
 
-/** Whether the lab has ended and nothing hinders the cluster. */
+export function hasHadFault({ history, lastFault }: Run): boolean {
+  // Each `recover` is recorded among the faults, also the one that ends the lab.
+  return lastFault !== null || history.recorder.faults().some(({ kind }) => kind !== 'recover')
+}
+
+/** Whether the lab has ended, and nothing hinders the cluster any more. An operator's action can leave a key behind as a fault can. */
 export function canAwaitRecovery(run: Run): boolean {
+  if (!hasHadFault(run) && run.actions.runs.length === 0) return false
   return run.finalDrain !== 'never' && run.makesFinalReads && checkRetryAdvice(run) === null && !run.recovery.isUnhealthy
 }
 
