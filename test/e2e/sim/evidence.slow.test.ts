@@ -43,7 +43,7 @@ describe('a refusal that lasts', LONG, () => {
 describe('the summary of sim', LONG, () => {
   test('names the operations that nothing judged, also after join', async () => {
     const { code, out } = await run('sim --mode ./no-rule.ts --bug forgets --seeds 1..5 --jobs 1 --json part.json')
-    expect([code, out]).toEqual([0, expect.stringContaining('not checked')])
+    expect([code, out]).toEqual([4, expect.stringContaining('not checked')])
     expect(JSON.parse(readFileSync(join(folder, 'part.json'), 'utf8')).notChecked).toEqual(['balance', 'deposit'])
     expect((await run('join part.json')).out).toContain('not checked')
   })

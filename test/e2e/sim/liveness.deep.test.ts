@@ -25,6 +25,7 @@ const server = p.role({ disk: { epochs: {}, seqs: {} } }, {
     epochs[op.client] ??= me.incarnation
     if (me.bug('old-epoch') && epochs[op.client] < me.incarnation) return
     if (me.bug('silent-repeat') && seqs[op.client] === op.seq) return
+    me.assert(epochs[op.client] <= me.incarnation, 'no epoch is of a later start')
     seqs[op.client] = op.seq
     me.ok(op)
   },
@@ -61,6 +62,7 @@ const node = p.role({ memory: { acks: {} } }, {
     const acks = me.memory.acks[op.client]
     if (acks?.id !== op.id) return
     if (!acks.from.includes(from)) acks.from.push(from)
+    me.assert(acks.from.length <= me.nodes.length, 'each node counts once')
     if (acks.from.length >= (me.bug('all') ? me.nodes.length : me.majority)) me.ok(op)
   },
 })

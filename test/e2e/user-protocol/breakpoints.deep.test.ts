@@ -25,7 +25,8 @@ const node = p.role({ memory: { total: 0 } }, {
     me.memory.total = sum(count)
   },
 })
-export default p.define({ roles: { n: node }, nodes: 1, operations: [], faults: { crash: false }, explore: { crashes: 0 } })
+const always = { 'no total is negative': (world) => world.all(node).every(({ memory }) => memory.total >= 0) }
+export default p.define({ roles: { n: node }, always, nodes: 1, operations: [], faults: { crash: false }, explore: { crashes: 0 } })
 `,
   'math.ts': `export function sum(count: number): number {
   let total = 0

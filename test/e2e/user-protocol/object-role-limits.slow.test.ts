@@ -25,7 +25,8 @@ const server = p.objectRole({}, {
     ${statement}
   },
 })
-export default p.define({ roles: { n1: server }, operations: ['put'], checks: [], bugs: ['unused'] })
+const history = { 'a put returns nothing': (ops) => ops.every(({ result }) => result === null) }
+export default p.define({ roles: { n1: server }, history, operations: ['put'], checks: [], bugs: ['unused'] })
 `
 }
 
