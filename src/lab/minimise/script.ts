@@ -47,6 +47,8 @@ export interface Script {
   readonly usesRoles: boolean
   /** If set, the lab ends by waiting for a violation, in place of `tailMs`. */
   readonly watch?: Watch
+  /** Set if a warning would keep a corrected system from passing the lab. */
+  readonly allowsWarnings?: true
 }
 
 export interface Watch {

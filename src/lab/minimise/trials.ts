@@ -1,7 +1,10 @@
 /** Tries the result of the search: without its deliberate bug, under each simulated timing, and on real processes. */
+
+import type { Mode } from '../../protocol/mode.ts'
 import { causeOfBug } from '../../protocol/responsible-setting.ts'
+import { exitOfSuite } from '../../report/exit-codes.ts'
 import { exit } from '../../util/exit-code-table.ts'
-import { type Conditions, exitCodeOf, type FailedReplay, hasFailed, type Replay } from './replayer.ts'
+import { type Conditions, type FailedReplay, hasFailed, type Replay } from './replayer.ts'
 import type { Failing, Search } from './search/search.ts'
 
 const REAL_TRIALS = 6
@@ -45,7 +48,10 @@ export async function tryBest(search: Search, ranked: readonly Failing[], signal
     const replay = (conditions: Conditions): Promise<Replay> =>
       search.replayer.replay(failing.script, conditions, search.soughtAfter(plain), signal)
     const { bug } = failing.script.settings
-    const exitCodeWithoutBug = bug === undefined ? null : exitCodeOf(await replay({ ...plain.conditions, withoutBug: true }))
+    const control = bug === undefined ? null : (await replay({ ...plain.conditions, withoutBug: true })).result
+    // A shrunk lab may keep a fault only for its timing, or judge only that nothing crashes.
+    const allowsWarnings = ((control ?? plain.result).warnings ?? []).length > 0 && !hasStrictSetting(search.recording.mode)
+    const exitCodeWithoutBug = control === null ? null : exitOfSuite(allowsWarnings ? { ...control, warnings: [] } : control)
     // If a setting is the cause, the bug had no part in the original failure either.
     const needsBug = plain.violation.cause === null || plain.violation.cause === causeOfBug(bug ?? '')
     if (exitCodeWithoutBug === exit.failed && needsBug) continue
@@ -58,7 +64,7 @@ export async function tryBest(search: Search, ranked: readonly Failing[], signal
     // The search has kept the results of the timings that failed, so a part of them would say too much.
     const isComplete = simulated.every(({ result }) => result !== null)
     return {
-      failing,
+      failing: allowsWarnings ? { ...failing, script: { ...failing.script, allowsWarnings } } : failing,
       example: real.find(hasFailed) ?? plain,
       simulated: isComplete ? countOf(simulated) : null,
       real: countOf(real),
@@ -66,6 +72,11 @@ export async function tryBest(search: Search, ranked: readonly Failing[], signal
     }
   }
   return null
+}
+
+/** In the front matter of such a mode, `strict` is that setting. */
+function hasStrictSetting({ settings }: Mode): boolean {
+  return settings.some(({ name }) => name === 'strict')
 }
 
 function realTrialCount(isSimulated: boolean): number {

@@ -60,6 +60,7 @@ function frontMatterOf(script: Script, { mode }: Recording, project: string | un
     mode: modeFile ?? mode.name,
     ...Object.fromEntries(settings.map(({ name, value }) => [name, value])),
     ...(script.settings.bug !== undefined && { 'excuse-bug': 'false' }),
+    ...(script.allowsWarnings && { strict: 'false' }),
     ...(isAdded && { checks: script.check }),
     ...(durationMs(script) > LONG_MS && { limit: `${Math.ceil((LIMIT_FACTOR * durationMs(script)) / 1000)}s` }),
   }

@@ -20,7 +20,7 @@ describe.runIf(process.platform === 'linux')('short labs', { timeout: 1_500_000 
       broken: ['false'],
     }
     const { code, err, result } = await handover({ actions }).splitbrain(`${CHAOS} --short-labs 8`)
-    expect([code, result.suites.map(({ testName }) => testName)], err).toEqual([0, ['chaos.round-1']])
+    expect([code, result.suites.map(({ testName }) => testName)], err).toEqual([4, ['chaos.round-1']])
     expect(result.warnings.map((warning) => warning.code)).toEqual(['action-never-succeeded'])
     expect(result.shortLabs[0].covered).toBe(8)
   })
