@@ -102,7 +102,8 @@ export async function checkCluster(
       lab.session.hasJudged ||= !isIdle
       warnIfVerdictStale(lab, name, verdict)
       const why = verdict.notJudged === undefined ? verdict.why : `${verdict.why}; ${verdict.notJudged}`
-      const passed = isExcused || verdict.verdict === wanted || (verdict.verdict === 'invalid' && isStatedViolation(lab, name))
+      // A later write can hide a loss that the lab has shown.
+      const passed = isExcused || verdict.verdict === wanted || (verdict.verdict !== 'unknown' && isStatedViolation(lab, name))
       return [await allowStatedDivergence(run, divergence, { name, ...verdict, why, passed })]
     })
   }

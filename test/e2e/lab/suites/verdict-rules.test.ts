@@ -38,6 +38,7 @@ describe('a reset', () =>
     ['accepts a loss that the lab states', ONE, `${LOSS}; expect not nothing-lost; reset; put b 1`, PASSED],
     ['undoes a fault that would hide a loss', ONE, `${LOSS}; kill n1; reset; put b 1`, ['failed', 'nothing-lost', 'linearizable']],
     ['accepts a loss in an expected answer', ONE, `${LOSS}; check nothing-lost; =nothing-lost: invalid; reset; put b 1`, PASSED],
+    ['accepts a stated loss that a write has hidden since', ONE, `${LOSS}; expect not nothing-lost; put a 2; reset; put b 1`, PASSED],
     ['forgets a stated loss', ONE, `${LOSS}; expect not nothing-lost; reset; ${LOSS}`, ['failed', 'nothing-lost', 'linearizable']],
     ['finds a loss beside a stated stale read', ONE, `${LOSS}; expect not linearizable; reset; put b 1`, ['failed', 'nothing-lost']],
     ['checks when it is scheduled', ONE, `${LOSS}; at 2s reset; put b 1`, ['failed', 'nothing-lost', 'linearizable']],
