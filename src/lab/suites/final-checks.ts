@@ -83,7 +83,8 @@ export async function checkCluster(
   const [termination] = results
   // Run the checks of node state first, because the history checkers' final reads would trigger read repair. Skip them if injected damage
   // prevented recovery.
-  const live = termination?.verdict === 'invalid' && termination.passed ? [] : await liveChecksInUse(run)
+  const isDestroyed = termination?.verdict === 'invalid' && termination.passed
+  const live = isDestroyed ? [] : await liveChecksInUse(run)
   // A short lab may end before the first periodic snapshot, without which the invariants would not count as in use.
   if (run.mode.checks.includes(INVARIANTS_CHECK)) await run.sceneTracker.pollInvariants()
   const names = [...live.map((spec) => spec.name), ...checksInUse(run)]
@@ -98,7 +99,9 @@ export async function checkCluster(
       const isExcused = name === INVARIANTS_CHECK && wanted === 'valid' && hasExcusedBug
       if (isExcused && verdict.verdict === 'invalid') return [{ name, ...verdict, passed: true, excused: true }]
       const isIdle = hasNoData(run, name) && !addedChecks.includes(name)
-      if (verdict.verdict === 'unknown' && isIdle) return []
+      // Nobody can read the data of a cluster that the lab has destroyed, and expects not to recover.
+      const isUnreadable = isDestroyed && isStatedViolation(lab, 'termination')
+      if (verdict.verdict === 'unknown' && (isIdle || isUnreadable)) return []
       lab.session.hasJudged ||= !isIdle
       warnIfVerdictStale(lab, name, verdict)
       const why = verdict.notJudged === undefined ? verdict.why : `${verdict.why}; ${verdict.notJudged}`
@@ -131,8 +134,7 @@ function hasNoData(run: Run, name: string): boolean {
 }
 
 /** Whether the lab has said that the check is violated. A history with a lost write cannot be linearizable. */
-function isStatedViolation({ run, session: { statedViolations } }: Lab, name: string): boolean {
-  if (findModeCheck(run, name)?.reads === 'states') return false
+function isStatedViolation({ session: { statedViolations } }: Lab, name: string): boolean {
   return statedViolations.has(name) || (name === LINEARIZABLE && statedViolations.has(NOTHING_LOST))
 }
 

@@ -2,11 +2,13 @@
 import type { CheckResult } from '../../report/result.ts'
 import type { LabWarning } from '../../report/warning.ts'
 import type { Answer } from '../answer-types.ts'
+import { findModeCheck } from '../expect/checks/mode-checks.ts'
 import type { Lab } from '../lab.ts'
 import { isAnyLines } from '../language/answers/expected-line.ts'
 import { innermostCommand, isClientCommand } from '../language/command-classification.ts'
 import { givesVerdict } from '../language/command-effect.ts'
 import type { LabBlock, LabStep } from '../language/lab-file/lab-file-types.ts'
+import type { Run } from '../run/run.ts'
 import { acceptsEitherOutcome } from './answer-comparison.ts'
 
 export const NOTHING_JUDGED: LabWarning = {
@@ -17,8 +19,7 @@ export const NOTHING_JUDGED: LabWarning = {
 /** Call when a command's answer was as the lab expects. `expect` records the claims that hold by itself. */
 export function noteJudgedAnswer({ run, session }: Lab, { role }: LabBlock, step: LabStep, answer: Answer): void {
   // A student's solution must not excuse a violation that it causes.
-  const violated = role.kind === 'todo' ? [] : (answer.verdicts ?? []).filter(({ verdict }) => verdict === 'invalid')
-  for (const { name } of violated) session.statedViolations.add(name)
+  if (role.kind !== 'todo') for (const name of violationsIn(run, step, answer)) session.statedViolations.add(name)
   if (acceptsEitherOutcome(step)) {
     const message = `"${step.command.text}" judges nothing, because the line below it accepts both a pass and a failure. Remove that line`
     session.warn({ code: 'nothing-judged', message, line: step.line })
@@ -28,6 +29,13 @@ export function noteJudgedAnswer({ run, session }: Lab, { role }: LabBlock, step
   // A check is as recent as its own evidence.
   if (givesVerdict(innermostCommand(step.command)) && answer.status === 'ok') session.hasJudged = true
   else if (isCompared(step, answer)) session.noteJudged(run.clock.nowNs())
+}
+
+/** Returns the checks that an expected answer shows as violated. Under a fault, a check of the nodes' state says nothing about the lab's end. */
+function violationsIn(run: Run, { command }: LabStep, { status, verdicts = [] }: Answer): readonly string[] {
+  if (command.name === 'recover') return status === 'fail' ? ['termination'] : []
+  const violated = verdicts.filter(({ verdict }) => verdict === 'invalid').map(({ name }) => name)
+  return violated.filter((name) => findModeCheck(run, name)?.reads !== 'states' || run.faults().length === 0)
 }
 
 /** A command without an expected line must succeed. That is the whole result of a program, and of a request that returns no value. */

@@ -11,7 +11,7 @@ import { waitUntilReady } from '../cluster-readiness.ts'
 import { Refusal } from '../commands/command-outcome.ts'
 import { collectEvidence, type Evidence, lastStateOf } from '../diagnosis/evidence.ts'
 import { shortfallField } from '../exercised/load-shortfall.ts'
-import { outOfScopeOf } from '../expect/checks/check-runner.ts'
+import { hasNoRequest, outOfScopeOf } from '../expect/checks/check-runner.ts'
 import { takeBaseline } from '../expect/checks/recovery/baseline.ts'
 import { Lab } from '../lab.ts'
 import type { RecordedAnswer } from '../language/answers/answer-update.ts'
@@ -296,9 +296,9 @@ class SuiteRunner {
       throw new Refusal('the checks before the reset did not pass')
     }
     this.#checksBeforeResets.push(...failed)
-    this.#outOfScope.push(
-      ...checks.flatMap(({ name, notRuledOut }) => (notRuledOut === undefined ? [] : `${name} before a reset: ${notRuledOut}`)),
-    )
+    const caveats = checks.flatMap(({ name, notRuledOut }) => (notRuledOut === undefined ? [] : `${name}: ${notRuledOut}`))
+    const unchecked = source.lab.checks && !hasNoRequest(lab.run) ? outOfScopeOf(lab.run) : []
+    this.#outOfScope.push(...[...caveats, ...unchecked].map((clause) => `before a reset, ${clause}`))
     noteLogs(lab.run, lab.session)
   }
 

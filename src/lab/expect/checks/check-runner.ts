@@ -79,6 +79,7 @@ export function outOfScopeOf(run: Run): readonly string[] {
   if (hasNoAcknowledgedRequest(run)) return ['the history: no request was acknowledged, so there is nothing to check']
   return [
     ...describeOutOfScope(mode, history.events()),
+    ...(run.recovery.isUnhealthy ? ['any data that the cluster no longer serves: it did not recover'] : []),
     ...(mode.data?.http?.read?.hasId === true
       ? ['writes that were applied twice: the read request fetches only one id, so it cannot find duplicates']
       : []),

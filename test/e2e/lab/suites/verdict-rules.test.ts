@@ -30,6 +30,7 @@ const RAFT = ['mode: raft', 'nodes: 3']
 const UNSYNCED = [...RAFT, 'sync: never']
 const UNCHECKED = [...RAFT, 'checks: none']
 const LOSS = 'put a 1; wipe n1 as=amnesiac; restart n1'
+const DESTROYED = 'put a 1; wipe n1 n2; restart n1 n2'
 const PASSED = ['passed']
 
 describe('a reset', () =>
@@ -44,6 +45,8 @@ describe('a reset', () =>
     ['checks when it is scheduled', ONE, `${LOSS}; at 2s reset; put b 1`, ['failed', 'nothing-lost', 'linearizable']],
     ['waits for a rule with "within"', RAFT, 'put a 1; always healthy within 5s; kill n1; reset', ['failed', 'always healthy within 5s']],
     ['accepts a cluster that acknowledged nothing', RAFT, 'kill all; put a 1; =fail timeout; reset; put a 1', PASSED],
+    ['accepts a cluster that the lab expects not to recover', RAFT, `${DESTROYED}; recover; =fail lost; reset; put a 1`, PASSED],
+    ['has no verdict on another destroyed cluster', RAFT, `${DESTROYED}; reset; put a 1`, ['unknown', 'nothing-lost', 'linearizable']],
     ['does not count the elections of its recovery', RAFT, 'put a 1; kill all; reset; put a 1; expect elections = 1', PASSED],
   ]))
 
