@@ -215,6 +215,8 @@ export interface Verdict {
   readonly notJudged?: string
   /** Present if a `valid` leaves something open, because the history hides it or checking it is too costly. It says what. */
   readonly notRuledOut?: string
+  /** Present if the check of a history file gave warnings, as for a file that is cut off. */
+  readonly warnings?: readonly LabWarning[]
   /** Present if a simulated lab gave the verdict. */
   readonly simulated?: Simulation
   /** The cycle of transactions that decided the verdict, if one did. Each transaction must precede the next, and the last the first. */
@@ -241,7 +243,7 @@ export interface CheckHistoryOptions {
   readonly assume?: readonly string[]
   /** For `bank`: the sum of all accounts. Default: that of a read before all transfers. */
   readonly total?: number | string
-  /** Has no effect, because the check of a history gives no warnings. */
+  /** Whether a warning turns `valid` into `unknown`. Default true. */
   readonly strict?: boolean
 }
 

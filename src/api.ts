@@ -7,6 +7,7 @@ import { LabThread } from './api/lab-thread.ts'
 import { LabVerdict } from './api/lab-verdict.ts'
 import { checkedOpenOptions } from './api/open-options.ts'
 import type * as Api from './api-types.ts'
+import { exit } from './util/exit-code-table.ts'
 
 export { assertProtocol } from './api/assert-protocol.ts'
 export { TransactionFailure } from './api/run-transaction.ts'
@@ -70,12 +71,16 @@ export const openLab: typeof Api.openLab = async (options = {}, ...more: unknown
 
 export const checkHistory: typeof Api.checkHistory = async (path, given) => {
   checkOptionNames('checkHistory', given, HISTORY_OPTIONS)
-  const { model, strict, ...options } = given
-  const [{ checkHistoryBytes }, { readHistoryBytes }, { findHistory }] = await Promise.all([
+  const { model, strict = true, ...options } = given
+  const [{ checkHistoryBytes }, { readHistoryBytes }, { findHistory }, { exitWithWarnings }] = await Promise.all([
     import('./checkers/history-files/check-file.ts'),
     import('./history/history-loader.ts'),
     import('./report/history-lookup.ts'),
+    import('./report/exit-codes.ts'),
   ])
   const file = findHistory(process.cwd(), path)
-  return checkHistoryBytes(readHistoryBytes(file), file, model, undefined, options)
+  const result = await checkHistoryBytes(readHistoryBytes(file), file, model, undefined, options)
+  const { warnings = [] } = result
+  if (result.verdict !== 'valid' || exitWithWarnings(exit.passed, { warnings, strict }) === exit.passed) return result
+  return { ...result, verdict: 'unknown', why: warnings.map(({ message }) => message).join('; ') }
 }

@@ -18,6 +18,7 @@ import { addRunFlags } from './flags/run-flags.ts'
 import { addPlayFlags, addReplayFlags, addTopFlags } from './flags/screen-flags.ts'
 import { SettingFlags } from './flags/setting-flags.ts'
 import { addSimFlags } from './flags/sim-flags.ts'
+import { addStrictFlags } from './flags/strict-flags.ts'
 import { addWatchFlag } from './flags/watch-flag.ts'
 import { HELP_LAYOUT } from './output/commander-output.ts'
 import { fullRootHelp, shortRootHelp } from './root-help.ts'
@@ -192,7 +193,7 @@ function addVerificationCommands(
   { context, done, start, benchNames = [] }: ProgramOptions,
   settingFlags: Map<string, SettingFlags>,
 ): void {
-  program
+  const check = program
     .command('check')
     .description('check a recorded history against a consistency model')
     .argument('<history>', 'a file, a run (folder, name or latest), or - for standard input')
@@ -211,6 +212,7 @@ function addVerificationCommands(
     .option('--report <file.html>', 'also write the verdict as a web page')
     .addHelpText('after', CHECK_HELP)
     .action(async (file: string, flags: CheckFlags) => done(await (await import('./commands/check.ts')).checkCommand(context, file, flags)))
+  addStrictFlags(check)
   const sim = program.command('sim').description('simulate faults in virtual time, and check invariants')
   addSimFlags(sim)
   addWatchFlag(sim)

@@ -3,6 +3,7 @@
 /** The kinds of warning. A stored result may have other codes. */
 export type WarningCode =
   | 'nothing-judged'
+  | 'truncated-history'
   | 'fault-never-struck'
   | 'scheduled-command-failed'
   | 'load-without-success'

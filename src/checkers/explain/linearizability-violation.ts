@@ -1,5 +1,7 @@
 /** Explains why a key is not linearizable by showing the first impossible result and the operations that contradict it. */
+
 import type { HistoryOperation } from '../../history/operation-pairing.ts'
+import { isFromLab } from '../../history/process-label.ts'
 import { NONE } from '../int-column.ts'
 import { ABSENT } from '../linearizability/compact-value-table.ts'
 import { applyUpdate } from '../linearizability/computed-values.ts'
@@ -14,6 +16,7 @@ import { unsequencedSendsOf } from './duplicate-writes.ts'
 import { explainMutexViolation } from './mutex-violation.ts'
 import { findOverwrite, mayWrite, type OverwriteEvidence } from './stale-read-evidence.ts'
 import { formatHistoryValue } from './value-format.ts'
+import type { TitledViolation } from './violation-phrases.ts'
 import {
   describeClient,
   describeOperation,
@@ -114,13 +117,22 @@ function explainFailedWriteObserved({ key, table, last, others, evidence }: Viol
   const readerRow = others.find((row) => table.required(row) === value && table.end(row) < writtenFrom)
   // The initial value needs no writer.
   if (readerRow === undefined || value === table.initial) {
-    const why = `${describeOperation(failed)} was refused at ${timeOf(failed)}, but earlier answers show that it took effect`
-    return { ...titledViolation('refused', key, why), witness: [...evidence(), last] }
+    const why = `${describeOperation(failed)} ${failureOf(failed)} at ${timeOf(failed)}, but earlier answers show that it took effect`
+    return { ...titledFailedWrite(failed, key, why), witness: [...evidence(), last] }
   }
   const reader = table.describe(readerRow)
   const at = operationTimeFormatter([reader.operation, failed])
-  const why = `${describeResult(reader)} at ${at(reader.operation)}, but ${describeOperation(failed)} was refused at ${at(failed)}, and nobody else had written it`
-  return { ...titledViolation('refused', key, why), witness: [readerRow, last] }
+  const why = `${describeResult(reader)} at ${at(reader.operation)}, but ${describeOperation(failed)} ${failureOf(failed)} at ${at(failed)}, and nobody else had written it`
+  return { ...titledFailedWrite(failed, key, why), witness: [readerRow, last] }
+}
+
+/** A lab's client records `fail` only for a refusal. Another tool may have recorded a timeout so. */
+function failureOf({ invoke }: HistoryOperation, auxiliary = 'was'): string {
+  return `${auxiliary} ${isFromLab(invoke) ? 'refused' : 'recorded as failed'}`
+}
+
+function titledFailedWrite({ invoke }: HistoryOperation, key: string, why: string): TitledViolation {
+  return { ...titledViolation(isFromLab(invoke) ? 'refused' : 'failed', key, why), kind: 'refused' }
 }
 
 function explainSpuriousCasFailure({ key, table, last, evidence }: ViolationContext): Explanation | null {
@@ -200,7 +212,9 @@ function explainPhantomValue({ key, table, all, last }: ViolationContext): Expla
   const writer = table.operation(writerRow)
   const late = writer.begin > read.end
   const at = operationTimeFormatter(late ? [read, { ...writer, completion: null }] : [read, writer])
-  const what = late ? `only began at ${at({ ...writer, completion: null })}` : `had been refused at ${at(writer)}, and nobody else wrote it`
+  const what = late
+    ? `only began at ${at({ ...writer, completion: null })}`
+    : `${failureOf(writer, 'had been')} at ${at(writer)}, and nobody else wrote it`
   const why = `${describeResult(result)} at ${at(read)}, but ${describeOperation(writer)} ${what}`
   return { ...titledViolation('nobody', key, why), witness: late ? [last] : [last, writerRow] }
 }

@@ -88,6 +88,7 @@ const TITLES = {
   lost: 'Lost write to',
   nobody: 'Wrong value in',
   refused: 'Refused write to',
+  failed: 'Failed write to',
   twice: 'Double write to',
   won: 'Conflicting compare-and-set (cas) operations on',
   heldTwice: 'Two holders of',

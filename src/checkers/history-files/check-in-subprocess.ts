@@ -6,7 +6,7 @@ import type { Readable } from 'node:stream'
 import { getHeapStatistics } from 'node:v8'
 import { BadHistory, unreadableHistoryError } from '../../history/bad-history-error.ts'
 import { bundlePath } from '../../util/io/bundle-paths.ts'
-import type { Verdict } from '../checker.ts'
+import type { FileVerdict } from './file-verdict.ts'
 import type { ModelOptions } from './model-options.ts'
 import type { CheckSubprocessResult } from './subprocess-main.ts'
 
@@ -16,7 +16,7 @@ const OUT_OF_MEMORY =
 const STOP_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
 
 /** Checks `history`, a path or a stream, in a child process. Rejects with BadHistory if the history cannot be read. */
-export async function checkInSubprocess(history: string | Readable, model: string, options: ModelOptions = {}): Promise<Verdict> {
+export async function checkInSubprocess(history: string | Readable, model: string, options: ModelOptions = {}): Promise<FileVerdict> {
   if (typeof history !== 'string') {
     const child = spawnChecker('pipe', 'standard input', model, options)
     // Ignore EPIPE: the child stops reading at the first malformed line.
@@ -44,7 +44,7 @@ function spawnChecker(input: number | 'pipe', name: string, model: string, optio
   )
 }
 
-async function verdictOf(child: ChildProcess, input?: Readable): Promise<Verdict> {
+async function verdictOf(child: ChildProcess, input?: Readable): Promise<FileVerdict> {
   let result = null as CheckSubprocessResult | null
   let stderr = ''
   child.on('message', (message) => (result = message as CheckSubprocessResult))
@@ -79,6 +79,6 @@ function outOfMemoryMessage(): string {
   )
 }
 
-function unknownVerdict(why: string): Verdict {
+function unknownVerdict(why: string): FileVerdict {
   return { verdict: 'unknown', why, witness: [], operations: 0, open: 0 }
 }

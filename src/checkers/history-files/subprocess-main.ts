@@ -2,11 +2,11 @@
 import { BadHistory } from '../../history/bad-history-error.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { exitWithParent } from '../../util/io/exit-with-parent.ts'
-import type { Verdict } from '../checker.ts'
 import { checkHistoryBytes } from './check-file.ts'
+import type { FileVerdict } from './file-verdict.ts'
 
 export type CheckSubprocessResult =
-  | { readonly verdict: Verdict }
+  | { readonly verdict: FileVerdict }
   | { readonly badHistory: Pick<BadHistory, 'line' | 'why' | 'file'> }
   | { readonly error: string }
 

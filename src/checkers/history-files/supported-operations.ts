@@ -1,14 +1,15 @@
 /** The operations that each model supports. Those of other objects are skipped. Any other is rejected, because its effect is unknown. */
 import { BadHistory } from '../../history/bad-history-error.ts'
 import type { HistoryEvent } from '../../history/event-types.ts'
-import { isProcessLabel } from '../../history/process-label.ts'
+import { isFromLab } from '../../history/process-label.ts'
 import { modeStoreOf } from '../../models/mode-stores.ts'
 import { storeOf } from '../../models/operations.ts'
 import type { CheckSpec } from '../checker.ts'
 import { countKinds } from '../scope.ts'
 import { storeOfOperation } from '../subhistory-check.ts'
 
-const STORE_OPERATIONS = ['get', 'put', 'del', 'cas', 'add', 'mul', 'append', 'resolve', 'join', 'leave', 'remove']
+const NODE_OPERATIONS = ['join', 'leave', 'remove']
+const STORE_OPERATIONS = ['get', 'put', 'del', 'cas', 'add', 'mul', 'append', 'resolve', ...NODE_OPERATIONS]
 const KEY_VALUE_OPERATIONS = [...STORE_OPERATIONS, 'read', 'write']
 
 /**
@@ -30,10 +31,6 @@ const ACCEPT_ANY_OPERATION: ReadonlySet<string> = new Set(['availability', 'avai
 
 /** An event before or after its values are normalized. */
 type NamedEvent = Omit<HistoryEvent, 'value' | 'was'>
-
-function isFromLab({ client }: NamedEvent): boolean {
-  return client !== undefined && !isProcessLabel(client)
-}
 
 function operationsOfModel(history: readonly NamedEvent[], model: string): { asks: readonly string[]; supported: ReadonlySet<string> } {
   const { asks, stored } = OPERATIONS_BY_MODEL[model] ?? { asks: KEY_VALUE_OPERATIONS }
@@ -71,7 +68,10 @@ export function rejectUnsupportedOperations(history: readonly HistoryEvent[], mo
   if (ACCEPT_ANY_OPERATION.has(model)) return
   const { asks, supported } = operationsOfModel(history, model)
   const isKeyValue = keyValueTest(history)
-  const at = history.findIndex(({ f, about }) => about === undefined && !supported.has(f) && isKeyValue(f))
+  const isOnData = dataKeyTest(history)
+  // The key of a membership change is a node. On a key with data, `remove` is another tool's name for a write.
+  const isSupported = (event: HistoryEvent): boolean => supported.has(event.f) && !(NODE_OPERATIONS.includes(event.f) && isOnData(event))
+  const at = history.findIndex((event) => event.about === undefined && !isSupported(event) && isKeyValue(event.f))
   if (at === -1) {
     if (OPERATIONS_BY_MODEL[model] === undefined) rejectListAppends(history)
     return
@@ -80,9 +80,18 @@ export function rejectUnsupportedOperations(history: readonly HistoryEvent[], mo
   const why =
     f === 'txn'
       ? `the model ${model} does not check transactions (txn). Choose the model list-append or rw-register`
-      : `the model ${model} does not support the operation "${f}"; supported: ${asks.join(', ')}`
+      : `the model ${model} does not support the operation "${f}"; supported: ${asks.filter((name) => !NODE_OPERATIONS.includes(name)).join(', ')}`
   const help = f === 'txn' ? '' : '. Choose another model, or rename the operation'
   throw new BadHistory(at + 1, `${why}${help}`)
+}
+
+/** Returns a test for the events of another tool on a key that is read or written. */
+function dataKeyTest(history: readonly HistoryEvent[]): (event: HistoryEvent) => boolean {
+  let keys: ReadonlySet<string | null> | undefined
+  return (event) => {
+    keys ??= new Set(history.filter(({ f, about }) => about === undefined && !NODE_OPERATIONS.includes(f)).map(({ key }) => key))
+    return !isFromLab(event) && keys.has(event.key)
+  }
 }
 
 /** Returns a note on the data operations that the model skips, because they belong to another object or to a user's protocol. */

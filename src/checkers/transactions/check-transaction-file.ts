@@ -2,7 +2,8 @@
 
 import { BadHistory } from '../../history/bad-history-error.ts'
 import type { HistoryEvent } from '../../history/event-types.ts'
-import { streamHistory } from '../../history/formats/history-importer.ts'
+import { ORDER_ONLY } from '../../history/formats/fields/stand-ins.ts'
+import { type StreamedHistory, streamHistory } from '../../history/formats/history-importer.ts'
 import { isProcessLabel } from '../../history/process-label.ts'
 import { checkTable } from './check-transactions.ts'
 import { DEFAULT_CONSISTENCY_MODEL, forbiddenBy, modelsRuledOut, validateCheckOptions } from './consistency-models.ts'
@@ -17,26 +18,28 @@ export async function checkTransactionBytes(
   bytes: AsyncIterable<Buffer | string>,
   file: string,
   options: TransactionCheckOptions,
-): Promise<TransactionResult> {
+): Promise<TransactionResult & Pick<StreamedHistory, 'cutOffLine'>> {
   validateCheckOptions(options.kind, options.models, options.assume)
   const builder = new TableBuilder(options.kind, file)
   const clients = new Map<number, string>()
   /** A lab names the client of each event. Its history is kept, since it may mix transactions with other operations. */
   const recorded: { readonly event: HistoryEvent; readonly line: number; readonly hasTime: boolean }[] = []
   let isFromLab: boolean | undefined
-  const stream = await streamHistory(bytes, file, (event, line, hasTime) => {
+  // A transaction has its keys in its steps, and the reader demands those in every model.
+  const stream = await streamHistory(bytes, file, ORDER_ONLY, (event, line, hasTime) => {
     if (event.client !== undefined) clients.set(event.process, event.client)
     isFromLab ??= event.client !== undefined && !isProcessLabel(event.client)
     if (isFromLab) recorded.push({ event: event as HistoryEvent, line, hasTime })
     else builder.add(event, line, hasTime)
   })
+  const { cutOffLine } = stream
   const events = recorded.map(({ event }) => event)
   if (
     events.some(({ f, about }) => about === undefined && f !== 'txn') &&
     events.some((one) => one.txn !== undefined || isWholeTransaction(one))
   ) {
     try {
-      return checkLabHistory(events, options, stream.notes)
+      return { ...checkLabHistory(events, options, stream.notes), cutOffLine }
     } catch (error) {
       throw error instanceof BadHistory ? new BadHistory(recorded[error.line - 1]?.line ?? error.line, error.why, file) : error
     }
@@ -54,7 +57,7 @@ export async function checkTransactionBytes(
   if (table.isOrderedByTime) notes.push('the lines of the history were not in time order, so the check sorted them by time')
   if (result.anomalyTypes.length > 1) notes.push(`anomalies found: ${result.anomalyTypes.join(', ')}`)
   if (result.not.length > 0) notes.push(`the weakest consistency models that this history violates: ${result.not.join(', ')}`)
-  return notes.length === 0 ? result : { ...result, verdict: { ...result.verdict, notes } }
+  return { ...result, verdict: notes.length === 0 ? result.verdict : { ...result.verdict, notes }, cutOffLine }
 }
 
 /** Judges the history of a lab, in which final reads and other plain operations stand between the transactions. */

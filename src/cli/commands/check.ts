@@ -8,15 +8,18 @@ import { checkInSubprocess } from '../../checkers/history-files/check-in-subproc
 import { historyModelNames as models } from '../../checkers/history-files/checkers-by-model.ts'
 import { type ModelOptions, validateModelOptions } from '../../checkers/history-files/model-options.ts'
 import { UsageError } from '../../lab/usage-error.ts'
+import { exitWithWarnings } from '../../report/exit-codes.ts'
+import { NO_VERDICT_WHEN_STRICT, warningLine } from '../../report/formats/scope-phrases.ts'
 import { findHistory } from '../../report/history-lookup.ts'
 import { exit } from '../../util/exit-code-table.ts'
 import { isFolder } from '../../util/io/make-folder.ts'
 import { type CliContext, printLine } from '../context.ts'
+import type { StrictFlag } from '../flags/strict-flags.ts'
 import { unknownWordMessage } from '../spelling-suggestions.ts'
 
 const EXIT_CODES: Readonly<Record<Verdict['verdict'], number>> = { valid: exit.passed, invalid: exit.failed, unknown: exit.unknown }
 
-export interface CheckFlags {
+export interface CheckFlags extends StrictFlag {
   readonly model: string
   readonly consistency?: readonly string[]
   readonly assume?: readonly string[]
@@ -31,7 +34,7 @@ export interface CheckFlags {
 export async function checkCommand(
   context: CliContext,
   history: string,
-  { model, consistency, assume, total, report }: CheckFlags,
+  { model, consistency, assume, total, report, strict = true }: CheckFlags,
 ): Promise<number> {
   if (!models.includes(model)) throw new UsageError(`${unknownWordMessage('model', model, models)} (${models.join(', ')})`)
   const options: ModelOptions = {
@@ -48,15 +51,20 @@ export async function checkCommand(
   printLine(context.stdout, `${model}: ${verdict.verdict}: ${verdict.why}`)
   for (const row of [...formatMeasurements(verdict), ...formatCycle(verdict), ...formatWitnessEvents(verdict)])
     printLine(context.stdout, row)
+  const { warnings = [] } = verdict
+  for (const warning of warnings) printLine(context.stderr, warningLine(warning))
+  const code = exitWithWarnings(EXIT_CODES[verdict.verdict], { warnings, strict })
+  if (code !== EXIT_CODES[verdict.verdict]) printLine(context.stderr, `? ${NO_VERDICT_WHEN_STRICT}`)
   if (report !== undefined) {
     const [{ renderHistoryPage }, { writePageFile }] = await Promise.all([
       import('../../report/page/history-page.ts'),
       import('../../report/page/atomic-write.ts'),
     ])
-    writePageFile(report, renderHistoryPage(history === '-' ? 'standard input' : history, model, verdict))
+    const notes = [...(verdict.notes ?? []), ...warnings.map(warningLine)]
+    writePageFile(report, renderHistoryPage(history === '-' ? 'standard input' : history, model, { ...verdict, notes }))
     printLine(context.stderr, `wrote ${report}`)
   }
-  return EXIT_CODES[verdict.verdict]
+  return code
 }
 
 function validateReportPath(report: string): void {

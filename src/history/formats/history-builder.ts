@@ -3,6 +3,9 @@ import { parseEventFields, parseFaultEvent } from '../event-parser.ts'
 import type { FaultEvent } from '../event-types.ts'
 import { defaultTimeOfLine, type LoadedHistory } from '../history-loader.ts'
 import { processLabel } from '../process-label.ts'
+import { absentFieldError, type NeededField } from './fields/absent-field-error.ts'
+import { FieldNames, type Fields, isFields, normalizeFaultFields } from './fields/field-names.ts'
+import { DEFAULT_NEEDS, type FieldNeeds, StandIns } from './fields/stand-ins.ts'
 import { type DraftEvent, looksConcatenated, orderByTime } from './normalization/event-order.ts'
 import { copyKeysToCompletions, extractIndependentKeys } from './normalization/independent-keys.ts'
 import { assignKeyNames, keyId, keyNamesOf } from './normalization/key-names.ts'
@@ -14,6 +17,17 @@ export interface ImportedHistory extends Omit<LoadedHistory, 'events'> {
   readonly events: readonly DraftEvent[]
   /** Notes on how the file was interpreted, such as skipped or reordered lines. One sentence each. */
   readonly notes: readonly string[]
+  /** The line at which the file ends in the middle of an entry or of its list; null for a whole file. */
+  readonly cutOffLine: number | null
+  /** Other ways to read a history without keys. A violation is proven only if it remains in each. */
+  readonly keyedReadings: readonly KeyedReading[]
+}
+
+/** Takes an unknown field with one value for each process as the key. */
+export interface KeyedReading {
+  /** The error for a history whose verdict depends on this reading. */
+  readonly error: BadHistory
+  withKey(event: DraftEvent): DraftEvent
 }
 
 /** Receives an event as soon as it is parsed. `hasTime` is false if its entry had no timestamp. */
@@ -27,6 +41,9 @@ const MAX_ENTRIES = 20_000_000
 const NAMED_PROCESS_BASE = 2 ** 40
 const MAX_PROCESSES = 2 ** 32
 const READS: ReadonlySet<string> = new Set(['read', 'get', 'dequeue'])
+/** Holds the process of an event's entry. Sorting and drains give some events another one. */
+const WRITTEN_PROCESS = Symbol('the process as it was read')
+type TracedEvent = DraftEvent & { [WRITTEN_PROCESS]?: number }
 const CONCATENATED_LOGS_NOTE =
   'the lines of each process are grouped and have no time, so the clients are assumed to have run one after the other. If they did not, give each line its time'
 
@@ -42,7 +59,10 @@ export class HistoryBuilder {
   readonly #skipped = new Map<string, { count: number; readonly many: string }>()
   readonly #untimed: number[] = []
   readonly #sink: EventSink | undefined
+  readonly #fieldNames = new FieldNames()
+  readonly #standIns: StandIns
   #eventCount = 0
+  #cutOffLine: number | null = null
   #hasTimes = false
   #maxProcess = -1
   #earliestFaultTime = 0
@@ -51,27 +71,29 @@ export class HistoryBuilder {
   #truncatedInvokeLine: number | null = null
 
   /** With a `sink`, events are passed on as they are written and not kept, so `finish` returns only faults and notes. */
-  constructor(file: string, sink?: EventSink) {
+  constructor(file: string, needs: FieldNeeds = DEFAULT_NEEDS, sink?: EventSink) {
+    this.#standIns = new StandIns(needs)
     this.#sink = sink
     this.#file = file
   }
 
-  add(entry: unknown, line: number): void {
+  add(fields: unknown, line: number): void {
     const makeError = (why: string) => new BadHistory(line, why, this.#file)
     if (this.#eventCount >= MAX_ENTRIES) throw makeError(`more than ${MAX_ENTRIES} entries`)
-    if (typeof entry !== 'object' || entry === null || Array.isArray(entry))
-      throw makeError('an entry must have the fields "process", "type", "f" and "value"')
-    const fields = entry as Record<string, unknown>
+    if (!isFields(fields)) throw makeError('an entry must have the fields "process", "type", "f" and "value"')
+    const unknown = this.#fieldNames.normalize(fields, makeError)
     const raw = fields.time ?? null
     const time = raw === null ? null : this.#times.read(raw)
     if (raw !== null && time === null) throw makeError('the field "time" must be a number of nanoseconds')
     const type = this.#normalizeKeyword(fields.type)
     if (type === 'fault') {
+      normalizeFaultFields(fields, makeError)
       this.#faults.push(parseFaultEvent(fields, time ?? defaultTimeOfLine(line)))
       this.#earliestFaultTime = Math.min(this.#earliestFaultTime, time ?? 0)
       this.countSkipped('fault', 'faults', 1)
       return
     }
+    if (fields.process === undefined) throw this.#absent('process', unknown, line)
     const name = nameOfProcess(fields.process)
     if (name === null) throw makeError('the field "process" must be an integer or a name')
     if (this.#isNemesis(name, type, fields.process)) {
@@ -83,11 +105,13 @@ export class HistoryBuilder {
     // Change the parsed entry in place: no other code uses it, and copying it would double the time taken.
     fields.type = type
     fields.f = this.#normalizeKeyword(fields.f ?? (isTransaction(fields.value) ? 'txn' : undefined))
+    this.#requireFields(fields, unknown, line)
     if (fields.key !== undefined) fields.key = keyId(fields.key)
     if (fields.error !== undefined) fields.error = errorText(fields.error)
     if (typeof name === 'string') fields.client ??= processLabel(name)
     const event: DraftEvent = parseEventFields(fields, process, time ?? defaultTimeOfLine(line), makeError)
     if (fields.was !== undefined) event.was = fields.was
+    this.#standIns.add(event, fields, unknown, line)
     if (fields.value === undefined && type === 'ok' && READS.has(event.f)) this.#readsWithoutValue += 1
     this.#eventCount += 1
     this.#hasTimes ||= time !== null
@@ -103,13 +127,15 @@ export class HistoryBuilder {
   }
 
   addTruncated(text: string, line: number): void {
-    this.note(
-      `line ${line} was cut off, so its content is unknown. If it was the answer to an operation, that operation counts as not answered`,
-    )
-    if (!/type\W+(?:ok|fail|info)\b/.test(text)) this.#truncatedInvokeLine = line
+    this.markCutOff(line)
+    if (!/type\W+(?:ok|fail|info)\b/i.test(text)) this.#truncatedInvokeLine = line
   }
 
-  note(sentence: string): void {
+  markCutOff(line: number): void {
+    this.#cutOffLine = line
+  }
+
+  #note(sentence: string): void {
     this.#notes.push(sentence)
   }
 
@@ -141,6 +167,8 @@ export class HistoryBuilder {
 
   /** `allEvents` is needed only for a note. Pass it if a sink has kept the events. */
   finish(allEvents: Iterable<DraftEvent> = this.#events): ImportedHistory {
+    const clientFields = this.#standIns.clientFields()
+    if (clientFields.length > 0) for (const event of this.#events as TracedEvent[]) event[WRITTEN_PROCESS] = event.process
     for (const event of this.#events) event.process = this.finalProcess(event.process)
     const timed = { events: this.#events, lines: this.#lines, timeless: this.#untimed }
     const ordered = orderByTime(timed, this.#maxProcess + this.#names.size + 1, this.#file)
@@ -148,14 +176,16 @@ export class HistoryBuilder {
       const why = 'this line was cut off, and the lines are not in order of time, so its effect is unknown. Remove it, or complete it'
       throw new BadHistory(this.#truncatedInvokeLine, why, this.#file)
     }
-    if (!this.#hasTimes && looksConcatenated(allEvents)) this.note(CONCATENATED_LOGS_NOTE)
+    if (!this.#hasTimes && looksConcatenated(allEvents)) this.#note(CONCATENATED_LOGS_NOTE)
     if (this.#readsWithoutValue > 0)
-      this.note(
+      this.#note(
         `${this.#readsWithoutValue} answered ${this.#readsWithoutValue === 1 ? 'read has' : 'reads have'} no value, which is treated as null (not found)`,
       )
-    if (ordered.moved) this.note('the lines of the history were not in time order, so the check sorted them by time')
+    if (ordered.moved) this.#note('the lines of the history were not in time order, so the check sorted them by time')
     if (this.#times.isRebased) shiftToZero([...this.#faults, ...ordered.events])
-    extractIndependentKeys(ordered, this.#file)
+    const hasKeysInValues = extractIndependentKeys(ordered, this.#file)
+    const absent = this.#standIns.find(hasKeysInValues)
+    if (absent !== null) throw absentFieldError(absent, this.#file)
     copyKeysToCompletions(ordered)
     assignKeyNames(ordered.events)
     copyWriteValuesToInvokes(ordered, this.#file)
@@ -163,7 +193,21 @@ export class HistoryBuilder {
     const skipped = [...this.#skipped].map(([singular, { count, many }]) => `${count} ${count === 1 ? singular : many}`)
     const notes =
       skipped.length === 0 ? this.#notes : [...this.#notes, `skipped entries that are not client operations: ${skipped.join(', ')}`]
-    return { events, lines, faults: this.#faults, notes }
+    const keyedReadings = (hasKeysInValues ? [] : clientFields).map((field) => ({
+      error: absentFieldError(field, this.#file),
+      withKey: (event: TracedEvent) => ({ ...event, key: String(field.valueOfProcess.get(event[WRITTEN_PROCESS] ?? event.process)) }),
+    }))
+    return { events, lines, faults: this.#faults, notes, cutOffLine: this.#cutOffLine, keyedReadings }
+  }
+
+  #requireFields({ type, f, value }: Fields, unknown: readonly string[], line: number): void {
+    if (type === undefined) throw this.#absent('type', unknown, line)
+    if (f === undefined) throw this.#absent('f', unknown, line)
+    if (value === undefined && f === 'txn' && (type === 'invoke' || type === 'ok')) throw this.#absent('value', unknown, line)
+  }
+
+  #absent(field: NeededField, unknown: readonly string[], line: number): BadHistory {
+    return absentFieldError({ field, unknown, line }, this.#file)
   }
 
   /** Whether the entry is from Jepsen's fault injector (nemesis) instead of a client. Jepsen names such a process by a keyword. */
@@ -191,8 +235,8 @@ export class HistoryBuilder {
 }
 
 /** Converts an error to text. Jepsen's errors may be lists: `[:socket-timeout "n1"]`. */
-function errorText(raw: unknown): string | undefined {
-  if (raw === undefined || raw === null) return undefined
+function errorText(raw: unknown): string | null {
+  if (raw === null) return null
   return typeof raw === 'string' ? raw : JSON.stringify(raw)
 }
 

@@ -1,6 +1,7 @@
 /** Reads a history in any supported format: JSON Lines, a JSON array, EDN, or Jepsen's text log. */
 import { BadHistory } from '../bad-history-error.ts'
 import { type ChunkParser, decodeHistoryText } from './chunk-parser.ts'
+import type { FieldNeeds } from './fields/stand-ins.ts'
 import { type EventSink, HistoryBuilder, type ImportedHistory } from './history-builder.ts'
 import { jepsenLogParser } from './jepsen-log.ts'
 import { jsonLinesParser } from './json-lines.ts'
@@ -13,22 +14,28 @@ const DETECTION_CHARS = 4096
 const MAX_LEADING_WHITESPACE = 1_000_000
 
 /** Parses a stream; `file` is its name in error messages. Rejects with BadHistory instead of skipping an entry that it cannot parse. */
-export async function importHistory(bytes: AsyncIterable<Buffer | string>, file: string): Promise<ImportedHistory> {
-  const builder = new HistoryBuilder(file)
+export async function importHistory(bytes: AsyncIterable<Buffer | string>, file: string, needs?: FieldNeeds): Promise<ImportedHistory> {
+  const builder = new HistoryBuilder(file, needs)
   await parseInto(builder, bytes, file)
   return builder.finish()
 }
 
-export interface StreamedHistory extends Pick<ImportedHistory, 'notes'> {
+export interface StreamedHistory extends Pick<ImportedHistory, 'notes' | 'cutOffLine'> {
   /** Replaces the temporary number that the sink saw for a named process with its final one. */
   finalProcess(process: number): number
 }
 
 /** Like `importHistory`, but passes each event to `sink` in the file's order and keeps none. */
-export async function streamHistory(bytes: AsyncIterable<Buffer | string>, file: string, sink: EventSink): Promise<StreamedHistory> {
-  const builder = new HistoryBuilder(file, sink)
+export async function streamHistory(
+  bytes: AsyncIterable<Buffer | string>,
+  file: string,
+  needs: FieldNeeds,
+  sink: EventSink,
+): Promise<StreamedHistory> {
+  const builder = new HistoryBuilder(file, needs, sink)
   await parseInto(builder, bytes, file)
-  return { notes: builder.finish().notes, finalProcess: (process) => builder.finalProcess(process) }
+  const { notes, cutOffLine } = builder.finish()
+  return { notes, cutOffLine, finalProcess: (process) => builder.finalProcess(process) }
 }
 
 /**
@@ -42,8 +49,10 @@ export interface EventReader<Result> {
   finish(): Result | null
 }
 
-export interface PackedHistory<Result> extends Pick<ImportedHistory, 'notes'> {
+export interface PackedHistory<Result> extends Pick<ImportedHistory, 'notes' | 'cutOffLine' | 'keyedReadings'> {
   readonly result: Result
+  /** Returns the events as `importHistory` does. `eventAt` no longer works afterwards. */
+  unpack(): readonly DraftEvent[]
 }
 
 /**
@@ -55,6 +64,7 @@ export async function importPacked<Result>(
   bytes: AsyncIterable<Buffer | string>,
   file: string,
   createReader: (eventAt: (position: number) => DraftEvent) => EventReader<Result>,
+  needs?: FieldNeeds,
 ): Promise<PackedHistory<Result> | ImportedHistory> {
   let packed = new PackedEvents()
   let finalize: ((event: DraftEvent) => DraftEvent) | undefined
@@ -70,7 +80,7 @@ export async function importPacked<Result>(
     for (const { event, line, hasTime } of packed) builder.keep(event, line, hasTime)
     packed = new PackedEvents()
   }
-  const builder: HistoryBuilder = new HistoryBuilder(file, (event, line, hasTime) => {
+  const builder: HistoryBuilder = new HistoryBuilder(file, needs, (event, line, hasTime) => {
     hasTimes ??= hasTime
     if (reader !== null && (hasTime !== hasTimes || event.time < latestTime || !reader.add(event))) giveUp()
     if (reader === null) return builder.keep(event, line, hasTime)
@@ -80,9 +90,13 @@ export async function importPacked<Result>(
   })
   await parseInto(builder, bytes, file)
   const result = reader?.finish() ?? null
-  if (result !== null) return { result, notes: builder.finish(eventsOf(packed)).notes }
-  giveUp()
-  return builder.finish()
+  const importWhole = (): ImportedHistory => {
+    giveUp()
+    return builder.finish()
+  }
+  if (result === null) return importWhole()
+  const { notes, cutOffLine, keyedReadings } = builder.finish(eventsOf(packed))
+  return { result, notes, cutOffLine, keyedReadings, unpack: () => importWhole().events }
 }
 
 function* eventsOf(packed: PackedEvents): Generator<DraftEvent, void> {
@@ -130,18 +144,22 @@ function isObject(text: string): boolean {
 
 /** Parses JSON or EDN entries regardless of line breaks, in a list or one after another. */
 function documentParser(dialect: HistoryDialect, builder: HistoryBuilder, file: string): ChunkParser {
-  const entries = new EntryStream(dialect, file, (value, line) => builder.add(value, line))
+  let lastLine = 1
+  const entries = new EntryStream(dialect, file, (value, line) => {
+    lastLine = line
+    builder.add(value, line)
+  })
   return {
     push: (chunk) => entries.push(chunk),
     end() {
       const { cut, open } = entries.end()
       if (cut === null) {
-        if (open) builder.note('the list of entries is not closed, so the file may have been cut off')
+        if (open) builder.markCutOff(lastLine)
         return
       }
       // If the unfinished entry contains further entries, a closing bracket is missing. Reject the file, or all those entries would be
       // dropped.
-      if ([...cut.text.matchAll(/\bprocess\b/g)].length > 1)
+      if ([...cut.text.matchAll(/\bprocess\b/gi)].length > 1)
         throw new BadHistory(cut.line, 'the entry that begins here is not closed', file)
       builder.addTruncated(cut.text, cut.line)
     },

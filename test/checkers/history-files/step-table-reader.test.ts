@@ -3,6 +3,7 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { checkHistoryBytes } from '../../../src/checkers/history-files/check-file.ts'
 import { historyFileModels } from '../../../src/checkers/history-files/checkers-by-model.ts'
+import { withFailAdvice, witnessRestsOnFail } from '../../../src/checkers/history-files/fail-advice.ts'
 import { StepTableReader } from '../../../src/checkers/history-files/step-table-reader.ts'
 import { CompactValueTable } from '../../../src/checkers/linearizability/compact-value-table.ts'
 import { BUILT_IN_KV } from '../../../src/checkers/linearizability/register-model.ts'
@@ -51,7 +52,8 @@ describe('a register history that is read into a table', () => {
       const model = random.pick(['kv', 'cas-register', 'cas-register-strict'])
       const { notes: _, ...verdict } = await checkHistoryBytes(fileOf(entries), 'h', model, LIMITS)
       const objects = (await importHistory(fileOf(entries), 'h')).events as readonly HistoryEvent[]
-      expect(JSON.stringify(verdict), `seed ${seed}`).toBe(JSON.stringify(historyFileModels.get(model)?.check(objects, LIMITS)))
+      const direct = historyFileModels.get(model).check(objects, LIMITS)
+      expect(JSON.stringify(verdict), `seed ${seed}`).toBe(JSON.stringify(witnessRestsOnFail(direct) ? withFailAdvice(direct) : direct))
       seen[verdict.verdict] += 1
     }
     expect(Math.min(seen.valid, seen.invalid)).toBeGreaterThan(quickOr(2, 15))
@@ -107,7 +109,7 @@ describe('packed events', () => {
         client: fc.string(),
         lineage: fc.record({ seen: fc.array(fc.string()) }),
       },
-      { requiredKeys: ['process', 'type', 'f'] },
+      { requiredKeys: ['process', 'type', 'f', 'value'] },
     )
     await fc.assert(fc.asyncProperty(fc.array(entry, { maxLength: 6 }), expectSameImport), { numRuns: 25 })
   })

@@ -136,6 +136,7 @@ describe('order', () => {
     process,
     type,
     f,
+    ...(f === 'put' && { value: 1 }),
     ...(time === null ? {} : { time }),
   })
   const order = async (entries: readonly object[]) => {
@@ -222,17 +223,14 @@ describe('a truncated file', () => {
       [`${question}{"process":0,"type":"ok","f":"wri`, 2],
       [`[{:process 0, :type :invoke, :f :write, :value 1}\n {:process 0, :type :o`, 2],
     ] as const) {
-      const { events, notes } = await read(text)
-      expect(events).toHaveLength(1)
-      expect(notes).toEqual([
-        `line ${line} was cut off, so its content is unknown. If it was the answer to an operation, that operation counts as not answered`,
-      ])
+      const { events, cutOffLine } = await read(text)
+      expect([events.length, cutOffLine]).toEqual([1, line])
     }
   })
 
   test('truncation inside a multi-byte character is reported too', async () => {
     const text = Buffer.from(`${question}{"process":0,"type":"ok","f":"write","value":"Bodø`)
-    expect((await read(text.subarray(0, -1))).notes).toHaveLength(1)
+    expect((await read(text.subarray(0, -1))).cutOffLine).toBe(2)
   })
 
   test('a truncated invoke among unsorted lines is rejected, since it may explain what others read', async () => {

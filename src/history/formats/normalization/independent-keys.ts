@@ -10,15 +10,15 @@ type KeyValuePair = readonly [key: unknown, value: unknown]
 
 /**
  * Splits values of the form `[key, value]`, as in Jepsen's `independent` tests, into key and value. Does nothing unless every invocation
- * has that form and at least one looks like a read, `[key, null]`.
+ * has that form and at least one looks like a read, `[key, null]`. Returns whether it has split them.
  */
-export function extractIndependentKeys(drafts: DraftHistory, file: string): void {
+export function extractIndependentKeys(drafts: DraftHistory, file: string): boolean {
   const { events, lines } = drafts
   const keyOnlyAt = events.findIndex((event) => isKeyOnlyInvoke(event))
-  if (keyOnlyAt === -1) return
+  if (keyOnlyAt === -1) return false
   const other = events.findIndex(({ type, key, value }) => type === 'invoke' && (key !== null || !isPair(value)))
   if (other !== -1) {
-    if (!completionsArePairs(events)) return
+    if (!completionsArePairs(events)) return false
     throw new BadHistory(lines[other] ?? 0, `the value must be [key, value], as on line ${lines[keyOnlyAt]}`, file)
   }
   for (const event of events) if (event.type === 'invoke' && isPair(event.value)) unpackPair(event, event.value)
@@ -31,6 +31,7 @@ export function extractIndependentKeys(drafts: DraftHistory, file: string): void
     else Object.assign(completion, { key, value: invoke.value })
   }, true)
   for (const event of events) pairer.add(event as HistoryEvent)
+  return true
 }
 
 /** Copies each invocation's key to its completion, which may omit it, so that per-key checkers see both events. */

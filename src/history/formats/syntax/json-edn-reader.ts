@@ -173,7 +173,7 @@ export class JsonEdnReader {
       if (this.#typed) entries.push([key, this.value(depth + 1)])
       else {
         const name = fieldNameOf(key)
-        entries.push([name, TYPED_FIELDS.has(name) ? this.typedValue(depth + 1) : this.value(depth + 1)])
+        entries.push([name, TYPED_FIELDS.has(name.toLowerCase()) ? this.typedValue(depth + 1) : this.value(depth + 1)])
       }
     }
     this.at += 1
