@@ -217,7 +217,8 @@ export class HistoryBuilder {
 
   /** Normalizes `:read` and `READ` to `read`. */
   #normalizeKeyword(raw: unknown): unknown {
-    if (typeof raw !== 'string') return raw
+    // Comparing the usual types is faster than looking them up.
+    if (typeof raw !== 'string' || raw === 'invoke' || raw === 'ok') return raw
     const cached = this.#keywordCache.get(raw)
     if (cached !== undefined) return cached
     const keyword = raw.trim().replace(/^:/, '').toLowerCase()

@@ -166,18 +166,31 @@ export class JsonEdnReader {
 
   #map(depth: number): unknown {
     this.at += 1
+    if (!this.#typed) return this.#fields(depth)
     const entries: [unknown, unknown][] = []
+    while (this.skip(depth) !== '}') entries.push([this.#mapKey(depth), this.value(depth + 1)])
+    this.at += 1
+    return this.#dialect === 'edn' ? ednMap(entries, fieldNameOf) : Object.fromEntries(entries)
+  }
+
+  /** Reads the rest of a map whose keys are the names of fields, such as an entry. Assigning is much faster than `Object.fromEntries`. */
+  #fields(depth: number): Record<string, unknown> {
+    let fields: Record<string, unknown> = {}
     while (this.skip(depth) !== '}') {
-      const key = this.value(depth + 1)
-      if (this.#dialect === 'json') this.#colon()
-      if (this.#typed) entries.push([key, this.value(depth + 1)])
-      else {
-        const name = fieldNameOf(key)
-        entries.push([name, TYPED_FIELDS.has(name.toLowerCase()) ? this.typedValue(depth + 1) : this.value(depth + 1)])
-      }
+      const name = fieldNameOf(this.#mapKey(depth))
+      const value = TYPED_FIELDS.has(name.toLowerCase()) ? this.typedValue(depth + 1) : this.value(depth + 1)
+      // An assignment to this name would set the prototype.
+      if (name === '__proto__') fields = { ...fields, [name]: value }
+      else fields[name] = value
     }
     this.at += 1
-    return this.#typed && this.#dialect === 'edn' ? ednMap(entries, fieldNameOf) : Object.fromEntries(entries)
+    return fields
+  }
+
+  #mapKey(depth: number): unknown {
+    const key = this.value(depth + 1)
+    if (this.#dialect === 'json') this.#colon()
+    return key
   }
 
   #colon(): void {
