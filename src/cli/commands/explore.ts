@@ -81,7 +81,9 @@ export async function exploreCommand(
     const { failure, incomplete } = outcome
     if (incomplete !== undefined) print(describeIncomplete(incomplete))
     for (const line of lines) print(line)
-    const needsSeeds = start === undefined && outcome.warnings?.includes(NOTHING_JUDGED) === true && unexploredRules(program).length > 0
+    const hasJudgedNothing = outcome.warnings?.includes(NOTHING_JUDGED) === true
+    const maySeedsJudge = unexploredRules(program).length > 0 || incomplete?.limit === 'states'
+    const needsSeeds = hasJudgedNothing && maySeedsJudge && start === undefined
     const subject = { nodes: flags.nodes, settings: setFlags.length > 0 ? settings : undefined, bug: bug === 'none' ? undefined : bug }
     const seeds = needsSeeds ? await judgeBySeeds(context, mode, { ...subject, strict, signal, print }) : null
     const own = (outcome.warnings ?? []).filter((warning) => seeds === null || warning !== NOTHING_JUDGED)
@@ -109,13 +111,13 @@ export async function exploreCommand(
   })
 }
 
-/** Tests a protocol whose only rules are of the kinds that the search cannot evaluate, such as guarantees. */
+/** Tests a protocol whose rules the search cannot evaluate, such as guarantees, or whose first answer is too deep for it. */
 async function judgeBySeeds(
   context: CliContext,
   mode: MachineMode,
   args: Pick<SimCommandArgs, 'nodes' | 'settings' | 'bug' | 'strict' | 'signal' | 'print'>,
 ): Promise<{ readonly code: number; readonly warnings: readonly LabWarning[] }> {
-  args.print(`seeds    the search had no rule to evaluate, so the verdict is that of "sim --seeds ${SEEDS}", which is not exhaustive`)
+  args.print(`seeds    the search had nothing to judge, so the verdict is that of "sim --seeds ${SEEDS}", which is not exhaustive`)
   const simulated = await (await import('../../modes/load-simulation.ts')).withSimulation(mode, args)
   const warnings: LabWarning[] = []
   const onReport = (report: SimReport): void => void warnings.push(...(withWarnings(report).warnings ?? []))
