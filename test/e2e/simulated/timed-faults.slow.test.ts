@@ -7,7 +7,8 @@ let lab: Lab
 
 beforeAll(async () => {
   const { openLab } = await import(new URL('../../../dist/api.js', import.meta.url).href)
-  lab = await openLab({ nodes: 3, simulated: true, baseDir: freshFolder() })
+  // These tests are about when a fault ends. They send nothing that it could strike, and leave no data to check.
+  lab = await openLab({ nodes: 3, simulated: true, strict: false, checks: 'none', baseDir: freshFolder() })
 })
 beforeEach(() => type('reset', 'put a 1'))
 afterAll(() => lab.close())

@@ -10,7 +10,8 @@ import { freshFolder, ROOT } from '../../e2e/built-cli-runner.ts'
 export async function openBuilt(options: OpenLabOptions): Promise<LabHandle> {
   const { openLab } = (await import(join(ROOT, 'dist', 'api.js'))) as typeof import('../../../src/api-types.ts')
   const baseDir = freshFolder()
-  const lab = await openLab({ baseDir, ...options })
+  // Each test makes its own checks, which take minutes on such a history.
+  const lab = await openLab({ baseDir, checks: 'none', ...options })
   onTestFinished(async () => {
     await lab.close()
     rmSync(baseDir, { recursive: true, force: true })

@@ -21,10 +21,12 @@ export async function refuseSolvedSkeleton(
   const folder = stagingFolder(baseDir, [skeleton, process.pid])
   try {
     const copy = copySubmission(folder, exercise, skeleton, readFileSync(skeleton, 'utf8'))
-    for (const [index, { seeds }] of exercise.stages.entries()) {
+    for (const [index, { name, seeds }] of exercise.stages.entries()) {
       const stageFile = writeStageFile(folder, copy, exercise, index)
-      const { result } = await runStage(stageFile, seeds, limitsFor(seeds, patience, memoryMb), signal)
-      if (result !== 'passed') return
+      const outcome = await runStage(stageFile, seeds, limitsFor(seeds, patience, memoryMb), signal)
+      if (outcome.result === 'passed') continue
+      if (outcome.cause !== 'nothing-judged') return
+      throw new UsageError(`the stage "${name}" cannot fail, because no rule or check judges anything. Give it one in ${RULES}`)
     }
   } finally {
     rmSync(folder, { recursive: true, force: true })

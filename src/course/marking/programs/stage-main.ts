@@ -63,12 +63,15 @@ async function runSeeds(): Promise<StageReport> {
   const mode = await loadSubmission()
   const thin: number[] = []
   let undecidedSeed: number | null = null
+  // A situation that must occur is a rule too.
+  let hasJudged = (mode.situations?.length ?? 0) > 0
   const unseen = new Set(mode.situations?.map(({ name }) => name))
   for (let seed = 1; seed <= job.seeds; seed++) {
     Atomics.store(current, 0, seed)
     report({ kind: 'seed', seed })
-    const { verdict, violation, refusal, stats } = simulate({ mode, seed })
+    const { verdict, violation, refusal, stats, scope } = simulate({ mode, seed })
     for (const name of stats.situations) unseen.delete(name)
+    hasJudged ||= scope?.hasJudged !== false
     if (violation !== undefined)
       return { kind: 'failed', seed, cause: 'violation', why: `broke "${violation.invariant}": ${violation.why}` }
     if (refusal !== undefined) return { kind: 'failed', seed, why: `no verdict, because ${describeRefusal(refusal)}` }
@@ -88,6 +91,7 @@ async function runSeeds(): Promise<StageReport> {
       seed: null,
       why: `"${missed}" must happen at least once, but happened in none of the ${job.seeds} simulated runs`,
     }
+  if (!hasJudged) return { kind: 'failed', seed: null, cause: 'nothing-judged', why: 'no rule or check of this stage judged anything' }
   if (undecidedSeed === null) return { kind: 'passed' }
   return { kind: 'failed', seed: undecidedSeed, cause: 'undecided', why: 'a checker could not decide whether the history is correct' }
 }

@@ -26,8 +26,11 @@ export interface StageLimits {
 export interface StageFailure {
   readonly why: string
   readonly seed: number | null
-  /** `violation`: the seed broke a rule, so its run can be shrunk. `undecided`: a checker gave up. `aborted`: the marker stopped the stage. */
-  readonly cause?: 'violation' | 'undecided' | 'aborted'
+  /**
+   * `violation`: the seed broke a rule, so its run can be shrunk. `undecided`: a checker gave up. `nothing-judged`: the stage could not
+   * fail. `aborted`: the marker stopped the stage.
+   */
+  readonly cause?: 'violation' | 'undecided' | 'nothing-judged' | 'aborted'
   readonly steps?: readonly string[]
 }
 

@@ -16,7 +16,7 @@ import {
 } from './stage-messages-and-limits.ts'
 
 /**
- * How a stage ended. `not marked` means that the machine or a checker may be at fault, so the student loses no points. `seed` is null if no seed had
+ * How a stage ended. `not marked` means that the machine or the key may be at fault, so the student loses no points. `seed` is null if no seed had
  * started.
  */
 export type StageOutcome = { readonly result: 'passed' } | ({ readonly result: 'failed' | 'not marked' } & StageFailure)
@@ -64,7 +64,8 @@ export async function runStage(
   if (last?.kind === 'passed') return { result: 'passed' }
   if (last?.kind === 'failed') {
     const { kind, ...failure } = last
-    return { ...failure, result: failure.cause === 'undecided' ? 'not marked' : kind }
+    const isUndecided = failure.cause === 'undecided' || failure.cause === 'nothing-judged'
+    return { ...failure, result: isUndecided ? 'not marked' : kind }
   }
   if (last?.kind === 'limit')
     return { result: last.limit === 'seedWallMs' ? 'not marked' : 'failed', why: exceeded(last.limit, limits), seed }

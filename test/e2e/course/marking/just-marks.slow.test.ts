@@ -87,9 +87,12 @@ test('a key that its own solution violates is refused', async () => {
   expect([code, err]).toEqual([2, expect.stringContaining('nothing-lost')])
 })
 
-test('a programming exercise whose starter code passes every stage is refused', async () => {
+test.each([
+  ['that its starter code passes', '', 'skeleton.ts'],
+  ['whose stage has no check', 'checks: []', '"store"'],
+])('a programming exercise %s is refused', async (_, checks, named) => {
   const skeleton = readFileSync('test/fixtures/releases/dcac2db1/register.js', 'utf8')
-  const rules = "export const stages = [{ name: 'store', points: 2, seeds: 2, rules: { faults: { crash: false } } }]"
+  const rules = `export const stages = [{ name: 'store', points: 2, seeds: 2, rules: { faults: { crash: false }, ${checks} } }]`
   const { code, err } = await mark({ 'key/rules.ts': rules, 'key/skeleton.ts': skeleton, 'class/ada.ts': skeleton }, 'key')
-  expect([code, err]).toEqual([2, expect.stringContaining('skeleton.ts')])
+  expect([code, err]).toEqual([2, expect.stringContaining(named)])
 })
