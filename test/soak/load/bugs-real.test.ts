@@ -182,7 +182,8 @@ async function play(scene: Scene, seed: number): Promise<{ readonly caught: bool
   }
   await Promise.all(running)
   const caught = await judge(lab, scene.caughtBy, told, seen)
-  await lab.close()
+  // A seed for which the scenario's own claims fail is only a seed that has not caught the bug.
+  await lab.close().catch((error: unknown) => seen.push(String(error)))
   return { caught, seen }
 }
 
