@@ -1,7 +1,7 @@
 /** Makes the final checks of a lab file for a lab that a program drives, before each `reset` and at the end. */
 import { finalChecksOf } from '../../protocol/mode-checks.ts'
 import type { CheckResult } from '../../report/result.ts'
-import { hasNoRequest } from '../expect/checks/check-runner.ts'
+import { hasNoAcknowledgedRequest } from '../expect/checks/check-runner.ts'
 import { findModeCheck } from '../expect/checks/mode-checks.ts'
 import type { Lab } from '../lab.ts'
 import type { LabRun } from '../language/lab-file/lab-file-types.ts'
@@ -18,7 +18,7 @@ export async function violationsUnknownToProgram(lab: Lab, modeChecks: boolean):
   // One fault in a history often violates several guarantees.
   const isKnownAsBroken = known.some((name) => finalChecksOf(run.mode).includes(name) && findModeCheck(run, name)?.reads !== 'states')
   // The history lacks the requests of an application in the program's process, so a recovery of its servers would only take time.
-  const hasNothingToRead = run.mode.driver !== undefined && hasNoRequest(run)
+  const hasNothingToRead = run.mode.driver !== undefined && hasNoAcknowledgedRequest(run)
   const labRun: LabRun = { mode: run.mode.name, nodes: run.options.nodes, seed: null, settings: run.settings, given: [], parts: [] }
   const checks = await checkEndingCluster(lab, modeChecks && !isKnownAsBroken && !hasNothingToRead, labRun, lab.stopped)
   return checks.filter(({ name, verdict, passed }) => verdict === 'invalid' && !passed && !known.includes(name))
