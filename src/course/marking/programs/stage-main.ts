@@ -58,7 +58,7 @@ async function shrinkSeed({ seed, limitMs }: NonNullable<StageOptions['shrink']>
   return { kind: 'failed', seed, why, steps: [BRACKETS_LEGEND, ...formatSteps([...starts, ...steps]), why] }
 }
 
-/** Simulates the stage's seeds and returns the result. The stage passes exactly if `sim --stage --no-strict` would exit with code 0. */
+/** Simulates the stage's seeds and returns the result. The stage passes exactly if `sim --stage` would exit with code 0. */
 async function runSeeds(): Promise<StageReport> {
   const mode = await loadSubmission()
   const thin: number[] = []
