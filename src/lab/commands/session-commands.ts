@@ -143,5 +143,6 @@ function failureReasons(suite: SuiteResult): readonly string[] {
     ...suite.checks.filter((check) => statusOfCheck(check) !== 'passed').map(({ name, verdict, why }) => `${name} is ${verdict}: ${why}`),
     ...unexplainedIncidents(suite).map(incidentLine),
     ...(suite.skipped === undefined ? [] : [suite.skipped]),
+    ...(suite.warnings ?? []).map(({ message }) => message),
   ]
 }

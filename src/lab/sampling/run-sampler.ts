@@ -3,6 +3,7 @@
  * rules of a user's protocol.
  */
 
+import type { Verdict } from '../../checkers/checker.ts'
 import { type Evidence, NO_EVIDENCE } from '../../checkers/evidence.ts'
 import type { SampleEvent } from '../../events/event-types.ts'
 import { separateStyles } from '../../events/view-styles.ts'
@@ -171,9 +172,10 @@ export class RunSampler {
   }
 
   /** Brings the verdict of the live check up to date. */
-  async checkHistoryNow(): Promise<void> {
-    await this.#verdicts.checkNow()
+  async checkHistoryNow(): Promise<Verdict | undefined> {
+    const verdict = await this.#verdicts.checkNow()
     if (!this.#isClosed) this.sampleNow()
+    return verdict
   }
 
   /** Samples the nodes' present copies of the watched key if a link is cut. The report shows them for the partition that may now end. */

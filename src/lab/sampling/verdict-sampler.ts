@@ -56,9 +56,10 @@ export class VerdictSampler {
     await this.#live?.poll(this.#writtenPrefix())
   }
 
-  /** Runs the live check on what has been written so far, even if it is not due. */
-  async checkNow(): Promise<void> {
+  /** Runs the live check on what has been written so far, even if it is not due. Returns its latest verdict. */
+  async checkNow(): Promise<Verdict | undefined> {
     await this.#live?.checkNow(this.#writtenPrefix())
+    return this.#live?.latest?.verdict
   }
 
   /** Returns null if nothing has changed. */

@@ -1,4 +1,5 @@
 /** What a test does before and after the final checks of a cluster, at a `reset` as well as at the lab's end. */
+import { LIVE_CHECK } from '../../events/history-verdicts.ts'
 import { finalChecksOf, INVARIANTS_CHECK } from '../../protocol/mode-checks.ts'
 import type { CheckResult } from '../../report/result.ts'
 import { abortableDelay } from '../commands/command-context.ts'
@@ -67,10 +68,31 @@ export async function unreportedViolations(
   { excusesBug }: Pick<LabRun, 'excusesBug'>,
   checks: readonly CheckResult[],
 ): Promise<readonly CheckResult[]> {
-  const isReported = checks.some(({ name, passed, verdict }) => name === INVARIANTS_CHECK || (!passed && verdict === 'invalid'))
-  const isBroken = lab.run.sceneTracker.modeInvariants.some(({ holds }) => holds === false)
-  if (!isBroken || isReported || intendsBrokenRules(lab, excusesBug !== false)) return takeLateFailures(lab)
-  return [...takeLateFailures(lab), { name: INVARIANTS_CHECK, ...(await lab.check(INVARIANTS_CHECK)), passed: false }]
+  const isReported = checks.some(({ passed, verdict }) => !passed && verdict === 'invalid')
+  if (isReported || intendsBrokenRules(lab, excusesBug !== false)) return takeLateFailures(lab)
+  const isUnchecked = (name: string): boolean => !checks.some((check) => check.name === name)
+  const violations = [
+    ...(isUnchecked(INVARIANTS_CHECK) ? await brokenInvariants(lab) : []),
+    ...(isUnchecked(LIVE_CHECK) ? await brokenLiveCheck(lab) : []),
+  ]
+  return [...takeLateFailures(lab), ...violations]
+}
+
+async function brokenInvariants(lab: Lab): Promise<CheckResult[]> {
+  if (!lab.run.sceneTracker.modeInvariants.some(({ holds }) => holds === false)) return []
+  return [{ name: INVARIANTS_CHECK, ...(await lab.check(INVARIANTS_CHECK)), passed: false }]
+}
+
+/**
+ * The lab checks the history while it runs, also with `checks: none`. A setting that explains a violation has given up the mode's promise.
+ * A violation that a command has found is that command's result.
+ */
+async function brokenLiveCheck({ run }: Lab): Promise<CheckResult[]> {
+  if (!run.mode.checks.includes(LIVE_CHECK) || run.checked.get(LIVE_CHECK)?.verdict.verdict === 'invalid') return []
+  run.history.settle()
+  const verdict = await run.sceneTracker.checkHistoryNow()
+  const isPromised = verdict?.responsible === undefined || run.options.bug !== 'none'
+  return verdict?.verdict === 'invalid' && isPromised ? [{ name: LIVE_CHECK, ...verdict, passed: false }] : []
 }
 
 /** The mode's rules exist to keep its guarantees, so a lab that breaks one of those on purpose may break the rules too. */

@@ -27,8 +27,6 @@ import { allowStatedDivergence, statedDivergenceOf } from './stated-divergence.t
 /** The timeout of each check, and of all `always` rules together. A check that reaches a verdict needs far less. */
 export const CHECK_TIMEOUT_MS = 180_000
 
-const LINEARIZABLE = 'linearizable'
-
 type CheckProgress = (name: string, done: number, of: number) => void
 
 /**
@@ -135,7 +133,7 @@ function hasNoData(run: Run, name: string): boolean {
 
 /** Whether the lab has said that the check is violated. A history with a lost write cannot be linearizable. */
 function isStatedViolation({ session: { statedViolations } }: Lab, name: string): boolean {
-  return statedViolations.has(name) || (name === LINEARIZABLE && statedViolations.has(NOTHING_LOST))
+  return statedViolations.has(name) || (name === 'linearizable' && statedViolations.has(NOTHING_LOST))
 }
 
 /** The check has its own time limits. A violation that the command `check` has found stands, and is not awaited a second time. */

@@ -123,7 +123,7 @@ function recordFailures(
 }
 
 export function runLabFile(
-  { file, ...request }: LabFileRequest,
+  { file, ...request }: LabFileRequest & Pick<RunLabsRequest, 'strict'>,
   report: (event: RunEvent) => void,
   signal: AbortSignal,
 ): Promise<RunResult> {
@@ -352,7 +352,7 @@ export function runOptionsForLab(
       patience: labRun.challenge === undefined ? patience : 1,
       realTime: realTime === true || source.lab.realTime,
       holdFolder: holdFolders,
-      services: { course, runLabFile },
+      services: { course, runLabFile: (request, ...rest) => runLabFile({ ...request, strict }, ...rest) },
     }
   } catch (error) {
     throw error instanceof UsageError ? new UsageError(`${source.file}: ${error.message}`) : error

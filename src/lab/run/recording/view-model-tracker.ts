@@ -1,5 +1,6 @@
 /** Maintains a run's current view model (the scene) from its events, and owns the sampler that produces them. */
 
+import type { Verdict } from '../../../checkers/checker.ts'
 import { type Evidence, NO_EVIDENCE } from '../../../checkers/evidence.ts'
 import { StampedEventIndex } from '../../../events/causality/stamped-events.ts'
 import { emptyScene, type Scene } from '../../../events/scene/scene.ts'
@@ -75,8 +76,8 @@ export class SceneTracker {
     await this.#sampler?.pollInvariants()
   }
 
-  async checkHistoryNow(): Promise<void> {
-    await this.#sampler?.checkHistoryNow()
+  async checkHistoryNow(): Promise<Verdict | undefined> {
+    return this.#sampler?.checkHistoryNow()
   }
 
   /** Resolves when all messages sent so far have been sampled. */

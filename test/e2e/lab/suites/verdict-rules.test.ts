@@ -50,6 +50,8 @@ describe('a reset', () =>
     ['does not count the elections of its recovery', RAFT, 'put a 1; kill all; reset; put a 1; expect elections = 1', PASSED],
   ]))
 
+const ASYNC = ['mode: primary', 'nodes: 3', 'replication: async', 'checks: none']
+const STALE_READ = 'put a 1; let old = leader; partition $old | rest; put a 2 as=c2 timeout=9s; get a via=$old; =1'
 const TWO_LEADERS = 'powercut all lose-all; recover; put a 1'
 
 describe('a broken invariant', () =>
@@ -57,6 +59,18 @@ describe('a broken invariant', () =>
     ['fails', UNSYNCED, TWO_LEADERS, ['failed', 'invariants']],
     ['fails before a reset', UNSYNCED, `${TWO_LEADERS}; reset; put a 1`, ['failed', 'invariants']],
     ['fails without the final checks', [...UNSYNCED, 'checks: none'], TWO_LEADERS, ['failed', 'invariants']],
+    [
+      'fails if it is the live check of the history',
+      [...UNCHECKED, 'bug: local-reads', 'excuse-bug: false'],
+      STALE_READ,
+      ['failed', 'linearizable'],
+    ],
+    [
+      'passes if a setting explains a stale read',
+      ASYNC,
+      'put a 1; wait 1s; cut n1 | n2 n3; put a 2; kill n1; get a timeout=20s; =1',
+      PASSED,
+    ],
     ['passes if the lab states it', UNSYNCED, `${TWO_LEADERS}; expect not invariants`, PASSED],
   ]))
 
