@@ -39,14 +39,9 @@ export interface PendingCommand {
   readonly work: Promise<unknown>
 }
 
-export interface LateFailure {
-  /** The command that made the claim. */
+export interface AssumedClaim {
   readonly text: string
   readonly line: number | undefined
-  readonly why: string
-}
-
-export interface AssumedClaim extends Pick<LateFailure, 'text' | 'line'> {
   readonly assumption: Assumption
 }
 
@@ -82,8 +77,8 @@ export class Session {
   hasJudged = false
   /** The claims on health that rest on the lab's prediction, by their text and line. */
   readonly assumedClaims = new Map<string, AssumedClaim>()
-  /** The claims that were found false when no command was waiting for them. The list outlives a `reset`. */
-  readonly lateFailures: LateFailure[] = []
+  /** Those of the assumed claims that a write of the lab has refuted. */
+  readonly refutedClaims: AssumedClaim[] = []
   /** Set if the session is a test. The lab then waits and sends requests for missing evidence, which would surprise a person. */
   isTest = false
   /** Set while a student plays the lab as a lesson. */
@@ -157,12 +152,6 @@ export class Session {
   noteJudged(atNs: number): void {
     this.lastJudgedNs = atNs
     this.hasJudged = true
-  }
-
-  /** Records a failure, unless the same command has had one. */
-  failLate(failure: LateFailure): void {
-    const isKnown = this.lateFailures.some(({ text, line }) => text === failure.text && line === failure.line)
-    if (!isKnown) this.lateFailures.push(failure)
   }
 
   /** Returns a function that takes the use back, for a command that is then refused. */
@@ -250,7 +239,7 @@ export class Session {
     this.#blockMarks.length = 0
     this.warnings.length = 0
     this.notes.length = 0
-    this.lateFailures.length = 0
+    this.refutedClaims.length = 0
     this.hasJudged = false
     this.addedWaits = new AddedWaits()
     this.elections = 0

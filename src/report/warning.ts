@@ -33,6 +33,7 @@ export interface LabNote extends Omit<LabWarning, 'code'> {
     | 'not-watched'
     | 'added-waits'
     | 'late-command'
+    | 'nothing-unsynced'
     | 'unmeasured-wait'
     | 'alarming-log'
     | 'unmasked-file'

@@ -7,7 +7,7 @@ import type { BackgroundTask } from '../exercised/background-work.ts'
 import { formatAnswer } from '../language/answers/answer-format.ts'
 import type { ParsedCommand, TimeCommand } from '../language/command-ast.ts'
 import { answerFormatOf, isClientCommand } from '../language/command-classification.ts'
-import { givesVerdict, hasEffect } from '../language/command-effect.ts'
+import { hasEffect } from '../language/command-effect.ts'
 import { builtInName } from '../language/commands/command-table.ts'
 import type { Repetition } from '../run/clients/request-log.ts'
 import type { Run } from '../run/run.ts'
@@ -108,8 +108,6 @@ async function track(
     const fromNs = run.clock.nowNs()
     try {
       const outcome = await runInner(inner, signal)
-      const hasFailedClaim = givesVerdict(inner) && outcome.status === 'fail' && !signal.aborted
-      if (hasFailedClaim) session.failLate({ text, line, why: outcome.text ?? outcome.status })
       progress.ended(outcome, signal.aborted ? undefined : { fromNs, toNs: run.clock.nowNs() })
       return outcome
     } catch (error) {

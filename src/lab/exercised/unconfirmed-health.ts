@@ -63,12 +63,8 @@ export async function testAssumedClaims(
   const client = await run.client(LAB_CLIENT)
   const write = { f: 'put', key: WRITE_PROBE_KEY, value: '1', timeoutMs: DEFAULT_OPERATION_TIMEOUT_MS }
   const { outcome } = await client.invoke(write, { recorded: false })
-  for (const { assumption, text, line } of claims) {
-    assumption.isConfirmed = true
-    if (outcome !== 'ok') continue
-    const why = `this held only by the lab's prediction (${assumption.why}), but a write succeeded under the same faults`
-    session.failLate({ text, line, why })
-  }
+  for (const { assumption } of claims) assumption.isConfirmed = true
+  if (outcome === 'ok') session.refutedClaims.push(...claims)
 }
 
 /** Returns the unconfirmed assumptions without which the expectation would not hold. */

@@ -5,6 +5,7 @@ import { resolve } from 'node:path'
 import { modes } from '../../modes/core-modes.ts'
 import { earlierDefaultsOf } from '../../protocol/earlier-defaults.ts'
 import type { Mode } from '../../protocol/mode.ts'
+import { WORKLOAD_CHECK } from '../../protocol/mode-checks.ts'
 import { specialiseMode } from '../../protocol/specialise-mode.ts'
 import type { SyncMode } from '../../runtime/process/ipc-messages.ts'
 import type { SettingChange } from '../language/command-ast.ts'
@@ -42,7 +43,7 @@ export function earlierSettings(mode: Mode, hasEarlierDefaults: boolean | undefi
 
 /** Maelstrom mode holds strictness as a setting, since its check depends on it. `strict` is the flag or option that the user gave, if any. */
 export function strictSettings(mode: Mode, strict: boolean | undefined): readonly SettingChange[] {
-  return mode.driver === 'maelstrom' && strict !== undefined ? [{ name: 'strict', value: strict ? 'on' : 'off' }] : []
+  return mode.checks.includes(WORKLOAD_CHECK) && strict !== undefined ? [{ name: 'strict', value: strict ? 'on' : 'off' }] : []
 }
 
 /** An application runs in the folder from which it was named. That is recorded as a path, so that `reset` and `save` keep it. */

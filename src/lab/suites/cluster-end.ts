@@ -9,7 +9,6 @@ import type { Lab } from '../lab.ts'
 import type { LabRun } from '../language/lab-file/lab-file-types.ts'
 import { beforeLine } from './early-end.ts'
 import { checkCluster } from './final-checks.ts'
-import { takeLateFailures } from './judged-results.ts'
 
 const POLL_MS = 20
 
@@ -69,13 +68,21 @@ export async function unreportedViolations(
   checks: readonly CheckResult[],
 ): Promise<readonly CheckResult[]> {
   const isReported = checks.some(({ passed, verdict }) => !passed && verdict === 'invalid')
-  if (isReported || intendsBrokenRules(lab, excusesBug !== false)) return takeLateFailures(lab)
+  if (isReported || intendsBrokenRules(lab, excusesBug !== false)) return takeRefutedClaims(lab)
   const isUnchecked = (name: string): boolean => !checks.some((check) => check.name === name)
   const violations = [
     ...(isUnchecked(INVARIANTS_CHECK) ? await brokenInvariants(lab) : []),
     ...(isUnchecked(LIVE_CHECK) ? await brokenLiveCheck(lab) : []),
   ]
-  return [...takeLateFailures(lab), ...violations]
+  return [...takeRefutedClaims(lab), ...violations]
+}
+
+function takeRefutedClaims({ session }: Lab): CheckResult[] {
+  return session.refutedClaims.splice(0).map(({ text, line, assumption }) => {
+    const claim = line === undefined ? 'this claim' : `the claim in line ${line}`
+    const why = `${claim} held only by the lab's prediction (${assumption.why}), but a write succeeded under the same faults`
+    return { name: `expect ${text}`, verdict: 'invalid', why, witness: [], operations: 0, open: 0, passed: false }
+  })
 }
 
 async function brokenInvariants(lab: Lab): Promise<CheckResult[]> {
@@ -83,16 +90,12 @@ async function brokenInvariants(lab: Lab): Promise<CheckResult[]> {
   return [{ name: INVARIANTS_CHECK, ...(await lab.check(INVARIANTS_CHECK)), passed: false }]
 }
 
-/**
- * The lab checks the history while it runs, also with `checks: none`. A setting that explains a violation has given up the mode's promise.
- * A violation that a command has found is that command's result.
- */
+/** The lab checks the history while it runs, also with `checks: none`. A violation that a command has found is that command's result. */
 async function brokenLiveCheck({ run }: Lab): Promise<CheckResult[]> {
   if (!run.mode.checks.includes(LIVE_CHECK) || run.checked.get(LIVE_CHECK)?.verdict.verdict === 'invalid') return []
   run.history.settle()
   const verdict = await run.sceneTracker.checkHistoryNow()
-  const isPromised = verdict?.responsible === undefined || run.options.bug !== 'none'
-  return verdict?.verdict === 'invalid' && isPromised ? [{ name: LIVE_CHECK, ...verdict, passed: false }] : []
+  return verdict?.verdict === 'invalid' ? [{ name: LIVE_CHECK, ...verdict, passed: false }] : []
 }
 
 /** The mode's rules exist to keep its guarantees, so a lab that breaks one of those on purpose may break the rules too. */

@@ -1,5 +1,4 @@
 /** Decides whether a lab has judged anything. A pass needs a claim, an expected answer, a check or a rule. */
-import type { CheckResult } from '../../report/result.ts'
 import type { LabWarning } from '../../report/warning.ts'
 import type { Answer } from '../answer-types.ts'
 import { findModeCheck } from '../expect/checks/mode-checks.ts'
@@ -44,17 +43,4 @@ function isCompared({ command, expected }: LabStep, answer: Answer): boolean {
   if (inner.name === 'exec' || inner.name === 'run') return true
   if (expected.length === 0) return isClientCommand(inner) && answer.value === undefined
   return expected.some((line) => !isAnyLines(line))
-}
-
-/** Returns the claims that were found false when no command was waiting for them, as results of checks. */
-export function takeLateFailures({ session }: Lab): readonly CheckResult[] {
-  return session.lateFailures.splice(0).map(({ text, line, why }) => ({
-    name: text,
-    verdict: 'invalid',
-    why: line === undefined ? why : `line ${line}: ${why}`,
-    witness: [],
-    operations: 0,
-    open: 0,
-    passed: false,
-  }))
 }

@@ -65,7 +65,7 @@ test('a guarantee about the history is undecided until an operation is acknowled
   const protocol = store(`operations: ['ping'], guarantees: { pongs: { help: 'every ping gets a pong', safety: ${safety} } }`)
   const unanswered = runLab(protocol, 'kill all', 'ping timeout=100ms\nunknown timeout')
   expect(unanswered).toMatchObject({ status: 4, text: expect.stringContaining('no operation was acknowledged') })
-  expect(runLab(protocol, 'wait 10ms')).toMatchObject({ status: 0, text: expect.stringContaining('the lab sent no request') })
+  expect(runLab(protocol, 'wait 10ms')).toMatchObject({ status: 4, text: expect.stringContaining('[nothing-judged]') })
   expect(runLab(protocol, 'ping timeout=20s').status).toBe(0)
 }, 180_000)
 

@@ -11,14 +11,14 @@ import type { ProcessCommand } from '../../language/command-ast.ts'
 import type { CommandTraits } from '../../language/command-effect.ts'
 import { type CommandScope, endingHint, type ResolvedSet, rememberLastTargets, resolveNodes } from '../command-context.ts'
 import { type CommandOutcome, ok, Refusal } from '../command-outcome.ts'
-import { withReportedNote } from '../reported-note.ts'
+import { noteOnce, withReportedNote } from '../reported-note.ts'
 import { faultRecord } from './fault-records.ts'
 import { recordForUndo, recordNodeFault } from './undo-command.ts'
 
 type State = NodeView['state']
 
-const NO_LOSS_ADVICE =
-  'lost no data, so it tested no more than "kill". Cut the power while a load writes. A server that syncs each write may have nothing to lose'
+const NO_LOSS_NOTE =
+  'the power cut found no unsynced data, as is usual if each write is synced. Otherwise, cut the power while a load writes'
 
 const APPLICABLE_STATES: Readonly<Record<ProcessCommand['name'], readonly State[]>> = {
   kill: ['live', 'asleep'],
@@ -137,13 +137,12 @@ async function apply(scope: CommandScope, command: ProcessCommand, targets: read
 }
 
 async function cutPower(scope: CommandScope, targets: readonly EndpointId[], loss: UnsyncedLoss): Promise<string> {
-  const { run, author, line } = scope
+  const { run, author } = scope
   const losses = await run.cluster.powerCut(targets, loss)
   const lost = losses.reduce((sum, { lostBytes }) => sum + lostBytes, 0)
   const written = losses.reduce((sum, { writtenBytes = 0 }) => sum + writtenBytes, 0)
   if (run.mode.driver === undefined) return lost === 0 ? ', nothing was lost' : `, lost ${lost} of ${written} bytes written`
-  // The lab cannot drop all that a real server leaves unsynced, so a cut without a loss shows no more than a crash.
-  if (author === 'person') run.faultWatch.record({ text: faultRecord('powercut', targets).text, line, advice: NO_LOSS_ADVICE }, lost > 0)
+  if (lost === 0) noteOnce(scope, { code: 'nothing-unsynced', message: NO_LOSS_NOTE })
   if (author === 'chaos' && lost === 0) run.events.emit('chaos', undefined, { idle: 'powercut' })
   return lost === 0 ? ', nothing was lost' : `, lost ${plural(lost, 'byte')} that had not reached the disk`
 }

@@ -7,6 +7,7 @@ import { appSettingName, appSettingsOf } from '../../../protocol/application/app
 import { type AppOverride, resolveOverrides } from '../../../protocol/application/app-overrides.ts'
 import { AppSpecError, isAppSetting, NEEDS_REAL_SERVERS } from '../../../protocol/application/app-spec.ts'
 import type { Mode } from '../../../protocol/mode.ts'
+import { WORKLOAD_CHECK } from '../../../protocol/mode-checks.ts'
 import { durationLimitError, parseDuration } from '../../../util/units.ts'
 import type { SettingChange } from '../command-ast.ts'
 import type { ProtocolLookup } from '../parse-context.ts'
@@ -146,7 +147,7 @@ export function readFrontMatter(text: string, firstLine: number, context: FrontM
 
 /** In Maelstrom mode the field `strict` is a setting, which stands for the lab's field too. */
 function setsStrictOff({ mode, given }: FrontMatter['runs'][number]): boolean {
-  return mode.driver === 'maelstrom' && given.findLast(({ name }) => name === 'strict')?.value === 'off'
+  return mode.checks.includes(WORKLOAD_CHECK) && given.findLast(({ name }) => name === 'strict')?.value === 'off'
 }
 
 /** Returns null after a problem. */

@@ -1,7 +1,10 @@
 /** The rules of a lab's verdict, through the built command without any option: a proven violation fails, and a pass needs a judged result. */
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { everyNth } from '../../../quick-tier.ts'
 import { reasonsOf } from '../../../runner/reports.mjs'
+import { freshFolder, runBuilt } from '../../built-cli-runner.ts'
 import { simulatedTable } from '../../simulated-table.ts'
 
 const add = simulatedTable('--seed', '1')
@@ -39,7 +42,7 @@ describe('a reset', () =>
     ['accepts a loss that the lab states', ONE, `${LOSS}; expect not nothing-lost; reset; put b 1`, PASSED],
     ['undoes a fault that would hide a loss', ONE, `${LOSS}; kill n1; reset; put b 1`, ['failed', 'nothing-lost', 'linearizable']],
     ['accepts a loss in an expected answer', ONE, `${LOSS}; check nothing-lost; =nothing-lost: invalid; reset; put b 1`, PASSED],
-    ['accepts a stated loss that a write has hidden since', ONE, `${LOSS}; expect not nothing-lost; put a 2; reset; put b 1`, PASSED],
+    ['accepts a stated loss that a write has hidden since', ONE, `${LOSS}; expect not nothing-lost; put a 2 as=c2; reset; put b 1`, PASSED],
     ['forgets a stated loss', ONE, `${LOSS}; expect not nothing-lost; reset; ${LOSS}`, ['failed', 'nothing-lost', 'linearizable']],
     ['finds a loss beside a stated stale read', ONE, `${LOSS}; expect not linearizable; reset; put b 1`, ['failed', 'nothing-lost']],
     ['checks when it is scheduled', ONE, `${LOSS}; at 2s reset; put b 1`, ['failed', 'nothing-lost', 'linearizable']],
@@ -51,7 +54,7 @@ describe('a reset', () =>
   ]))
 
 const ASYNC = ['mode: primary', 'nodes: 3', 'replication: async', 'checks: none']
-const STALE_READ = 'put a 1; let old = leader; partition $old | rest; put a 2 as=c2 timeout=9s; get a via=$old; =1'
+const LOST_IN_FAILOVER = 'put a 1; wait 1s; cut n1 | n2 n3; put a 2; kill n1; get a timeout=20s; =1'
 const TWO_LEADERS = 'powercut all lose-all; recover; put a 1'
 
 describe('a broken invariant', () =>
@@ -80,14 +83,7 @@ describe('a failure', () =>
     ['of a claim is not accepted beside ok', RAFT, 'kill all; expect healthy; =ok OR fail *', ['failed', 'expect healthy']],
     ['of a claim beside ok judges nothing', RAFT, 'kill all; expect healthy; =ok OR fail expected', ['unknown', 'nothing-judged']],
     ['of a claim may be expected', RAFT, 'kill all; expect healthy; =fail expected', PASSED],
-    ['of a scheduled claim counts', RAFT, 'put a 1; after 1s expect leaders = 2', ['failed', 'after 1s expect leaders = 2']],
-    [
-      'of one round of a repeated claim counts',
-      RAFT,
-      'put a 1; every 200ms expect failed = 0 for 10ms; wait 1s; kill n1 for=1s; wait 3s',
-      ['failed', 'every 200ms expect failed = 0 for 10ms'],
-    ],
-    ['of a check is not accepted by *', [...ONE, 'checks: none'], `${LOSS}; check nothing-lost; =*`, ['failed', 'check nothing-lost']],
+    ['of a check is not accepted by *', [...ONE, 'checks: none'], `${LOSS}; check linearizable; =*`, ['failed', 'check linearizable']],
     ['to run a command is not accepted by *', RAFT, 'put a 1; wake n1; =*', ['failed', 'wake n1']],
     ['to run a command may be expected', RAFT, 'put a 1; wake n1; =refused: *', PASSED],
   ]))
@@ -106,6 +102,22 @@ describe('a pass needs a judged result, which', () =>
     ['a check before a reset is', RAFT, 'load start; wait 1s; reset', PASSED],
   ]))
 
+/** Only n1 has a disk, so the lab predicts that writes need it. But n2 serves them alone. */
+const STORE = `import { applyOp, protocol } from 'splitbrain/protocol'
+const p = protocol()
+const n1 = p.role({ disk: { unused: 0 } }, { request: (me, op) => me.redirect(op, 'n2') })
+const n2 = p.role({ memory: { values: {} } }, { request: (me, op) => me.reply(op, applyOp(me.memory.values, op)) })
+export default p.define({ roles: { n1, n2 }, nodes: 2, client: { route: () => 'n2' } })`
+
+test('a claim that holds only by a wrong prediction fails', async () => {
+  const dir = freshFolder()
+  writeFileSync(join(dir, 'store.js'), STORE)
+  writeFileSync(join(dir, 'a.md'), '---\nmode: ./store.js\n---\n```lab\n> put a 1\n> kill n1\n> expect unhealthy\n```\n')
+  const { code, out } = await runBuilt(['run', 'a.md', '--simulated', '--json', '-'], '', dir)
+  const failed = JSON.parse(out).suites[0].checks.filter(({ passed }) => !passed)
+  expect([code, failed.map(({ name }) => name)]).toEqual([1, ['expect unhealthy']])
+})
+
 describe('the lab does the right thing with', () =>
   table([
     ['the conflicts of a load', RAFT, 'load start; wait 1s; load stop; expect failed-ops = 0', PASSED],
@@ -123,7 +135,12 @@ describe('the lab does the right thing with', () =>
     ['a repeated request', ONE, 'every 2s put a 1', PASSED],
     ['a scheduled repair that the end makes needless', RAFT, 'put a 1; isolate n1; expect degraded; after 1h heal', PASSED],
     ['an outage that it only predicts', RAFT, 'put a 1; disk all full; expect unhealthy; recover; get a; =1', PASSED],
-    ['a prediction that it cannot test', RAFT, 'put a 1; disk all full; expect unhealthy; disk all ok', ['unknown', 'stale-evidence']],
+    [
+      'a prediction that it cannot test',
+      RAFT,
+      'put a 1; disk all full; expect unhealthy; disk all ok',
+      ['unknown', 'fault-never-struck', 'stale-evidence'],
+    ],
     ['an open request that will fail', ONE, 'put a 1; sleep n1; put a 2 &; =*; expect unknown = 0', ['failed', 'expect unknown = 0']],
     ['an open request that will succeed', ONE, 'put a 1; sleep n1 for=1s; put a 2 &; expect unknown = 0', PASSED],
     [

@@ -16,14 +16,15 @@ async function play(front, commands, dir = freshFolder()) {
   const { code, out, err } = await runBuilt(['run', 'lab.md', '--json', '-', '--patience', '3'], '', dir)
   const [suite] = JSON.parse(out).suites
   const warnings = (suite.warnings ?? []).map((warning) => warning.code)
+  const notes = (suite.notes ?? []).map((note) => note.code)
   const violated = suite.checks.filter(({ verdict }) => verdict === 'invalid')
-  return { code, err, suite, warnings, violated, faults: suite.exercised.faults.map(({ command }) => command) }
+  return { code, err, suite, warnings, notes, violated, faults: suite.exercised.faults.map(({ command }) => command) }
 }
 
 const withLoss = (front, commands) =>
   untilNotFlushed(async () => {
     const result = await play(front, commands)
-    return result.warnings.includes('fault-never-struck') ? null : result
+    return result.notes.includes('nothing-unsynced') ? null : result
   })
 
 describe.runIf(isOnExt4())('a power cut', LONG, () => {
@@ -34,9 +35,9 @@ describe.runIf(isOnExt4())('a power cut', LONG, () => {
     expect([code, suite.cases[0].status, faults, violated[0].witness[0].key], err).toEqual([1, 'passed', ['powercut n1'], 'b'])
   })
 
-  test('loses nothing of a service that syncs, and then does not count as exercised', async () => {
-    const { code, err, warnings, faults } = await play(`${JOURNAL}\nfsync: always`, commands)
-    expect([code, warnings, faults], err).toEqual([0, ['fault-never-struck'], []])
+  test('loses nothing of a service that syncs, which passes with a note', async () => {
+    const { code, err, notes, faults } = await play(`${JOURNAL}\nfsync: always`, commands)
+    expect([code, notes, faults], err).toEqual([0, ['nothing-unsynced'], ['powercut n1']])
   })
 
   describeWith('redis', 'of Redis', () => {
@@ -84,6 +85,6 @@ describe.runIf(existsSync('/dev/shm') && statfsSync('/dev/shm').type === TMPFS)(
     const commands = ['put a 1', 'chaos start faults=auto kinds=powercut victims=all', 'expect faults >= 1 within 30s', 'chaos stop']
     const { code, err, suite, warnings } = await playInMemory(commands)
     const { struck, excluded } = suite.exercised.chaos
-    expect([code, Object.keys(struck), 'powercut' in excluded, warnings], err).toEqual([0, ['kill'], true, ['fault-never-struck']])
+    expect([code, Object.keys(struck), 'powercut' in excluded, warnings], err).toEqual([4, ['kill'], true, ['fault-never-struck']])
   })
 })
