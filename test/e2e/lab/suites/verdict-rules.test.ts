@@ -62,18 +62,8 @@ describe('a broken invariant', () =>
     ['fails', UNSYNCED, TWO_LEADERS, ['failed', 'invariants']],
     ['fails before a reset', UNSYNCED, `${TWO_LEADERS}; reset; put a 1`, ['failed', 'invariants']],
     ['fails without the final checks', [...UNSYNCED, 'checks: none'], TWO_LEADERS, ['failed', 'invariants']],
-    [
-      'fails if it is the live check of the history',
-      [...UNCHECKED, 'bug: local-reads', 'excuse-bug: false'],
-      STALE_READ,
-      ['failed', 'linearizable'],
-    ],
-    [
-      'passes if a setting explains a stale read',
-      ASYNC,
-      'put a 1; wait 1s; cut n1 | n2 n3; put a 2; kill n1; get a timeout=20s; =1',
-      PASSED,
-    ],
+    ['fails if it is the live check of the history', ASYNC, LOST_IN_FAILOVER, ['failed', 'linearizable']],
+    ['passes if it is a stale read that the lab states', ASYNC, `${LOST_IN_FAILOVER}; expect not linearizable`, PASSED],
     ['passes if the lab states it', UNSYNCED, `${TWO_LEADERS}; expect not invariants`, PASSED],
   ]))
 
