@@ -2,8 +2,10 @@
  * Counts the nodes that serve before a lab's first fault. A node that refuses by design gives the same kind of answer as a broken one, so
  * only this comparison tells them apart. It is a count and not a list, because a role such as the leader's may move to another node.
  */
+import { READ } from '../../../../models/id-workload.ts'
 import type { EndpointId } from '../../../../protocol/machine.ts'
 import { withNestedCommands } from '../../../language/command-ast-queries.ts'
+import { typedNameOf } from '../../../language/command-classification.ts'
 import { hasEffect } from '../../../language/command-effect.ts'
 import type { LabRun } from '../../../language/lab-file/lab-file-types.ts'
 import type { Run } from '../../../run/run.ts'
@@ -24,12 +26,24 @@ function needsBaseline({ parts, challenge }: LabRun): boolean {
   return commands.some((command) => hasEffect(command, 'fault', 'repair', 'chaos', 'membership'))
 }
 
+/** Whether the lab could notice a write that is not its own, in a server's log or through a command that lists or counts the data. */
+function seesAllData({ parts }: LabRun): boolean {
+  const steps = parts.flatMap((part) => (part.kind === 'lab' ? part.steps : []))
+  return steps.some(({ command, expected }) =>
+    withNestedCommands(command).some((inner) => {
+      const isListing = hasEffect(inner, 'look') || typedNameOf(inner) === READ
+      return inner.name === 'await-log' || inner.name === 'exec' || inner.name === 'act' || (isListing && expected.length > 0)
+    }),
+  )
+}
+
 /** Call it before the lab's first command on this cluster. A later write of the lab's own could flush one that the fault is to lose. */
 export async function takeBaseline(run: Run, labRun: LabRun, signal: AbortSignal): Promise<void> {
   if (run.recovery.baseline !== null) return
   const baseline = new Map<string, number>()
   run.recovery.baseline = baseline
-  const { read, write } = nodeProbesOf(run.mode)
+  const { read, write: offeredWrite } = nodeProbesOf(run.mode)
+  const write = seesAllData(labRun) ? undefined : offeredWrite
   if ((read === undefined && write === undefined) || !needsBaseline(labRun)) return
   if (run.mode.driver === undefined) {
     if (read === undefined) return
