@@ -31,12 +31,12 @@ export function hasStrictWarning({ warnings = [], strict }: Pick<SuiteResult, 'w
   return strict === true && warnings.length > 0
 }
 
-/** This is the only effect of strictness. A warning takes away only a pass. Every other outcome says more: a lab that reaches its time limit also leaves faults unstruck. */
+/** A warning takes away only a pass. Every other outcome says more: a lab that reaches its time limit also leaves faults unstruck. */
 function withoutPass(code: number): number {
   return code === exit.passed ? exit.unknown : code
 }
 
-/** Returns the exit code of a run whose checks gave this code. */
+/** Returns the exit code of a run whose checks gave this code. This is the only effect of strictness. */
 export function exitWithWarnings(code: number, run: { readonly warnings?: readonly unknown[]; readonly strict?: boolean }): number {
   return run.strict === true && (run.warnings ?? []).length > 0 ? withoutPass(code) : code
 }

@@ -125,7 +125,7 @@ test.each([
   ['1', 1],
 ])('with SPLITBRAIN_REQUIRE_SERVERS=%j, a missing program gives a test and a lab %i failures', (value, failures) => {
   vi.stubEnv('SPLITBRAIN_REQUIRE_SERVERS', value)
-  const skipped = readLabs({ suites: [{ file: 'a.md', mode: 'redis-cluster', status: 'skipped' }] }, false)
+  const skipped = readLabs({ suites: [{ file: 'a.md', mode: 'redis-cluster', lacksProgram: true, cases: [{ why: 'no redis' }] }] }, false)
   expect([skipped.failures.length, skipped.missing.length]).toEqual([failures, 1 - failures])
   const context = { task: { meta: {} }, skip: vi.fn() }
   if (failures === 1) expect(() => needs('no-such-program', context)).toThrow('no-such-program')

@@ -8,7 +8,7 @@ import { innermostCommand, isClientCommand } from '../language/command-classific
 import { givesVerdict } from '../language/command-effect.ts'
 import type { LabBlock, LabStep } from '../language/lab-file/lab-file-types.ts'
 import type { Run } from '../run/run.ts'
-import { acceptsEitherOutcome } from './answer-comparison.ts'
+import { acceptsEitherOutcome, namesStatus } from './answer-comparison.ts'
 
 export const NOTHING_JUDGED: LabWarning = {
   code: 'nothing-judged',
@@ -31,8 +31,8 @@ export function noteJudgedAnswer({ run, session }: Lab, { role }: LabBlock, step
 }
 
 /** Returns the checks that an expected answer shows as violated. Under a fault, a check of the nodes' state says nothing about the lab's end. */
-function violationsIn(run: Run, { command }: LabStep, { status, verdicts = [] }: Answer): readonly string[] {
-  if (command.name === 'recover') return status === 'fail' ? ['termination'] : []
+function violationsIn(run: Run, step: LabStep, { status, verdicts = [] }: Answer): readonly string[] {
+  if (step.command.name === 'recover') return status === 'fail' && namesStatus(step, { status }) ? ['termination'] : []
   const violated = verdicts.filter(({ verdict }) => verdict === 'invalid').map(({ name }) => name)
   return violated.filter((name) => findModeCheck(run, name)?.reads !== 'states' || run.faults().length === 0)
 }

@@ -22,6 +22,7 @@ test.each([
     driver: {},
     clock: { nowNs: () => 0 },
     damaged: new Set(),
+    recovery: {},
     health: { observed: { state: 'degraded' }, predicted: { state: 'degraded' } },
     history: { recorder: { faults: () => [{ kind: 'wipe' }] } },
     processViews: () => [{ id: 'n1', state: 'live' }],

@@ -57,13 +57,14 @@ describe.runIf(process.platform === 'linux')("an operator's commands", () => {
 
   test('reach a front while the links between the nodes have a fault, unless c0 is cut off', async () => {
     const call = ['node', './admin.mjs', 'http://{front}:{port.client}/compact']
-    const { code, err } = await operatedService({ actions: { call, brief: { run: [...call], within: '1s' } } }).run([
+    const { err, suite } = await operatedService({ actions: { call, brief: { run: [...call], within: '1s' } } }).run([
       'cut n2 | rest',
       'act n2 call',
       'cut c0 | n2',
       'act n2 brief\nunknown timeout',
     ])
-    expect(code, err).toBe(0)
+    // These servers send each other nothing, so the first cut meets no message.
+    expect([suite.cases[0].status, suite.warnings], err).toMatchObject(['passed', [{ code: 'fault-never-struck' }]])
   })
 
   test('outlive their node', async () => {

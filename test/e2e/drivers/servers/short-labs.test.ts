@@ -19,6 +19,7 @@ describe.runIf(process.platform === 'linux')('the steps of an action', () => {
       'await log n2 "give up ownership" within=10ms\nfail timeout',
       'await traffic n2 | n3 turns=1 within=10ms\nfail timeout',
       'load start',
+      'expect acked > 0 within 20s',
       'act n2 broken\nfail exit',
       'await traffic n1 | n2 turns=2\nfail exit',
     ])

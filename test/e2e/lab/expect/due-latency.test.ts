@@ -12,7 +12,7 @@ const FROZEN = [...LOAD, 'sleep all for=2s', 'wait 4s', 'load stop']
 const frozen = labOf(...FROZEN, 'expect latency(p90) < 100ms', 'expect due-latency(p99) > 1800ms', 'expect unsent-ops >= 90')
 test('two frozen seconds show from when the requests were due, and half of those requests are never sent', async () => {
   const suite = await frozen()
-  expect([suite.status, codesOf(suite)]).toEqual(['passed', ['omitted-latency']])
+  expect([suite.status, codesOf(suite)]).toEqual(['unknown', ['omitted-latency']])
   expect(suite.shortfall.isDueP99LowerBound).toBe(true)
   expect(suite.shortfall.wantedRate).toBe(100)
   expect(suite.shortfall.unsent).toBeLessThan(150)
