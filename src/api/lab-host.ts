@@ -14,6 +14,7 @@ export async function openHostedLab({ timing, ...request }: Omit<ThreadOpenOptio
 function onRealProcesses(lab: Lab): HostedLab {
   return {
     lab,
+    takeBaseline: async () => (await import('../lab/expect/checks/recovery/baseline.ts')).takeBaseline(lab.run, 'reads', lab.stopped),
     findViolations: async (modeChecks) => (await import('../lab/suites/program-checks.ts')).violationsUnknownToProgram(lab, modeChecks),
     run: (work) => work(),
     waitForCaller: () => {},

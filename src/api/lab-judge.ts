@@ -41,6 +41,14 @@ export class LabJudge {
     return this.#lastChecks !== null
   }
 
+  /** Call it before a program's first command on each cluster. The lab cannot know whether a fault will follow. */
+  async prepareCluster(): Promise<void> {
+    const { lab } = this.#host
+    if (!this.#modeChecks || lab.resetting || lab.stopped.aborted) return
+    // Only a user's system has a baseline.
+    if (lab.run.mode.source !== undefined && lab.run.recovery.baseline === null) await this.#host.takeBaseline()
+  }
+
   /** `do` only returns its answer, which a program can overlook. */
   onAnswer(line: string, { status, code, text = status }: Answer): void {
     const { lab } = this.#host

@@ -107,12 +107,20 @@ const methods: LabThreadMethods = {
     lab.stopped.addEventListener('abort', () => void host.run(() => lab.close()).then(onClosed, onClosed), { once: true })
     host.onFailure(onClosed)
   },
-  ready: (id) => runOn(id, (lab) => lab.ready().then(() => lab.folder)),
+  ready: (id) =>
+    runOn(id, async (lab) => {
+      await lab.ready()
+      await openedLabOf(id).judge.prepareCluster()
+      return lab.folder
+    }),
   do: (id, line) => runOn(id, (lab) => lab.do(line, { blocksInput: true })),
   command: (id, line) =>
     runOn(id, async (lab) => {
       const answer = await lab.do(line, { blocksInput: true })
-      openedLabOf(id).judge.onAnswer(line, answer)
+      const { judge } = openedLabOf(id)
+      judge.onAnswer(line, answer)
+      // The command may have started a new cluster.
+      await judge.prepareCluster()
       return answer
     }),
   async expect(id, expectation) {

@@ -278,6 +278,7 @@ export class Lab implements LabPort {
     const faults = run.history.recorder.faults().length
     const beganNs = run.clock.nowNs()
     const live = command.name === 'restart' ? run.processViews().flatMap(({ id, state }) => (state === 'live' ? [id] : [])) : []
+    if (hasEffect(command, 'action', 'membership')) run.recovery.firstActionNs ??= beganNs
     const earlierFault = run.lastFault
     // Both end connections, as a fault does.
     const isRestart = command.name === 'restart' || (command.name === 'recover' && earlierFault !== null)

@@ -1,5 +1,6 @@
 /** The time in which a system must serve again after its faults, and the setting that states it. */
 import { parseDuration } from '../util/units.ts'
+import type { EndpointId } from './machine.ts'
 import type { Mode, SettingSpec, Settings } from './mode.ts'
 
 /** The setting of real servers. A user's protocol has `recovers.withinMs` instead, which the simulator reads too. */
@@ -10,6 +11,21 @@ export const RECOVERY_TIME_SETTING: SettingSpec = {
   defaultValue: 'auto',
   live: false,
   help: 'how long a node or key may still refuse requests after the faults; auto is 60s, or three times the failover time if that is longer',
+}
+
+/** The lab cannot see what a command of `act` or `exec` is meant to do. */
+export const OUT_OF_SERVICE_SETTING: SettingSpec = {
+  name: 'out-of-service',
+  kind: 'nodes',
+  choices: ['none'],
+  defaultValue: 'none',
+  live: false,
+  help: 'the nodes that the lab makes refuse requests on purpose, as with act or exec, and that need not serve at its end',
+}
+
+export function outOfServiceNodes(mode: Mode, settings: Settings): readonly EndpointId[] {
+  const value = settings[OUT_OF_SERVICE_SETTING.name] ?? 'none'
+  return hasRecoveryTimeSetting(mode) && value !== 'none' ? value.split(',') : []
 }
 
 const SERVER_DEFAULT_MS = 60_000
@@ -34,8 +50,8 @@ export function recoveryTimeOf(mode: Mode, settings: Settings, nodes: number): R
   if (hasRecoveryTimeSetting(mode)) {
     const statedMs = parseDuration(settings[RECOVERY_TIME_SETTING.name] ?? '')
     const defaultMs = Math.max(SERVER_DEFAULT_MS, RECOVERY_FAILOVERS * (choices?.failoverMs ?? 0))
-    const place = mode.source === undefined ? "the lab's front matter" : "the service file or in the lab's front matter"
-    return { ms: statedMs ?? defaultMs, statedMs: statedMs ?? 0, advice: `To allow longer, set recovery-time in ${place}` }
+    const place = mode.source === undefined ? "the lab's front matter" : "the service file or the lab's front matter"
+    return { ms: statedMs ?? defaultMs, statedMs: statedMs ?? 0, advice: `To allow longer, set recovery-time in ${place}, or with --set` }
   }
   const statedMs = mustAnswer?.withinMs
   const isUsersProtocol = mode.source !== undefined && mode.driver === undefined

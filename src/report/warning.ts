@@ -39,6 +39,7 @@ export interface LabNote extends Omit<LabWarning, 'code'> {
     | 'unmasked-file'
     | 'timer-not-outlasted'
     | 'unseen-timeouts'
+    | 'recovery-time'
 }
 
 /** What the pass of a check leaves open. Like a note, it never changes a verdict. */

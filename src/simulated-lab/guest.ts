@@ -17,6 +17,10 @@ export async function openLab(request: LabRequest): Promise<Lab> {
   return (await import('../lab/open-lab.ts')).openLabFor({ ...request, course: await course() })
 }
 
+export async function takeBaseline({ run, stopped }: Lab): Promise<void> {
+  return (await import('../lab/expect/checks/recovery/baseline.ts')).takeBaseline(run, 'reads', stopped)
+}
+
 export async function violationsUnknownToProgram(lab: Lab, modeChecks: boolean): Promise<readonly CheckResult[]> {
   return (await import('../lab/suites/program-checks.ts')).violationsUnknownToProgram(lab, modeChecks)
 }

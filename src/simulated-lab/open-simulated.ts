@@ -19,6 +19,8 @@ export interface HostedLab {
   run<T>(work: () => Promise<T>): Promise<T>
   /** Call this with each message to the caller that is not the result of `run`. */
   waitForCaller(): void
+  /** Counts the nodes that serve reads. A program could notice a write of the lab's own. Call it inside `run`. */
+  takeBaseline(): Promise<void>
   /** Makes the final checks on the lab's computer. Call it inside `run`. */
   findViolations(modeChecks: boolean): Promise<readonly CheckResult[]>
   simulation(): Required<Simulation> | null
@@ -47,6 +49,7 @@ export async function openLockStepLab(request: LabRequest, timing: number, ping:
     return {
       lab,
       run,
+      takeBaseline: () => guest.takeBaseline(lab),
       findViolations: (modeChecks) => guest.violationsUnknownToProgram(lab, modeChecks),
       waitForCaller: () => lockStep.waitForCaller(),
       simulation: () => ({ timing, hash: computer.hash }),

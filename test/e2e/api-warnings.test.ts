@@ -89,3 +89,17 @@ test('a lab that follows a Maelstrom lab gets no warning from Node', async () =>
     }`)
   expect(result).toEqual({ printed: ['ok', 'ok'], stderr: '', exitCode: 0 })
 })
+
+test.for([
+  ['reads', 'expectation'],
+  ['none', 'resolved'],
+])('close finds out whether a node with the flaw %s recovers, also after a reset', async ([flaw, outcome]) => {
+  const mode = JSON.stringify(join(ROOT, 'test/fixtures/protocols/recovery/restarted-node.js'))
+  const { printed, stderr } = await runProgram(`
+    for (const first of ['status', 'reset']) {
+      const lab = await openLab({ mode: ${mode}, settings: { flaw: '${flaw}' }, simulated: true })
+      for (const line of [first, 'put a 1 via=n1', 'restart n2', 'get a via=n1']) await lab.do(line)
+      print(await outcomeOf(lab.close))
+    }`)
+  expect(printed, stderr).toEqual([outcome, outcome])
+})

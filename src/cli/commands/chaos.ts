@@ -7,6 +7,7 @@ import { extraFaultMsOf, followedBy, hunt, mayGoOn } from '../../lab/chaos-round
 import { type RoundSpec, roundAsGiven } from '../../lab/chaos-rounds/round.ts'
 import { writeRounds } from '../../lab/chaos-rounds/round-files.ts'
 import { withNeededSettings } from '../../lab/chaos-rounds/round-lab.ts'
+import { withRecoveryAdvice } from '../../lab/chaos-rounds/round-recovery.ts'
 import { timeoutFaultMs } from '../../lab/chaos-rounds/timeout-fault-length.ts'
 import { withTimeoutNotes } from '../../lab/chaos-rounds/timeout-note.ts'
 import type { SettingChange } from '../../lab/language/command-ast.ts'
@@ -17,7 +18,6 @@ import { UsageError } from '../../lab/usage-error.ts'
 import { isMachineMode, needsMachinesMessage, whyNotSimulated } from '../../protocol/machine-mode.ts'
 import type { Mode } from '../../protocol/mode.ts'
 import { NO_ACTIONS, type RoundChoices } from '../../protocol/mode-chaos.ts'
-import { exitOfRun } from '../../report/exit-codes.ts'
 import { simulationFlags } from '../../report/formats/simulation-phrases.ts'
 import type { RunResult, SuiteResult } from '../../report/result.ts'
 import { formatCiSlice } from '../../util/ci-slice.ts'
@@ -35,6 +35,8 @@ import { type RunCommandOptions, runCommand } from './run.ts'
 
 /** With `--for`, each job gets this many simulated rounds at a time, so that it seldom waits for the others. */
 const SIMULATED_ROUNDS_PER_JOB = 4
+
+type Amendment = (round: SuiteResult) => SuiteResult
 
 export async function chaosCommand(context: CliContext, flags: ChaosFlags): Promise<number> {
   const { mode: modeName = 'raft', nodes, set, seed, rounds, jobs, check: checks = [], keepGoing, survives = [], ...runFlags } = flags
@@ -77,8 +79,10 @@ export async function chaosCommand(context: CliContext, flags: ChaosFlags): Prom
   }
   const files = writeBatch()
   let hasSearchJudged = false
+  let warnIfNothingJudged: Amendment = (round) => round
   const playAll: RunCommandOptions['playAll'] = async (player) => {
     const stopsAtViolation = keepGoing !== true
+    if (timeouts !== null && !hasSearchJudged) warnIfNothingJudged = await nothingJudgedWarner(spec, player.signal)
     const shortLabs = await shortLabsOf({ ...spec, choices: choicesOf(roundFlags) }, flags, { player, rounds: length, endMs })
     const playNext = async (): Promise<RunResult | null> => {
       if (written >= length) return null
@@ -91,7 +95,6 @@ export async function chaosCommand(context: CliContext, flags: ChaosFlags): Prom
     if (mayGoOn(run.suites, stopsAtViolation)) run = followedBy(run, await player.play(files))
     const isOver = (): boolean => player.signal.aborted || performance.now() >= endMs
     if (flags.for !== undefined) run = await hunt(run, { isOver, playNext, stopsAtViolation })
-    if (timeouts !== null && !hasSearchJudged) run = await warnIfNothingJudged(run, spec, player.signal)
     if (timeouts !== null) run = withTimeoutNotes(run, roundAsGiven(spec), timeouts)
     return shortLabs?.withCoverage(run) ?? run
   }
@@ -118,6 +121,7 @@ export async function chaosCommand(context: CliContext, flags: ChaosFlags): Prom
       areRounds: true,
       stopsAtViolation: keepGoing !== true,
       reproduce: (result) => repeatCommand(flagsOfRound(Number(result.seed)), result, 1),
+      amend: (round) => withRecoveryAdvice(warnIfNothingJudged(round), options),
       reportsFindings: true,
       testNameOf: (result) => `chaos.round-${Number(result.seed) - first + 1}`,
     },
@@ -125,13 +129,12 @@ export async function chaosCommand(context: CliContext, flags: ChaosFlags): Prom
 }
 
 /** For the rounds of a user's protocol. Where the simulator cannot tell what the protocol judges, the rounds' checks decide. */
-async function warnIfNothingJudged(run: RunResult, spec: RoundSpec, signal: AbortSignal): Promise<RunResult> {
-  if (exitOfRun(run) !== exit.passed) return run
+async function nothingJudgedWarner(spec: RoundSpec, signal: AbortSignal): Promise<Amendment> {
   const { findEvidence, withNothingJudged } = await import('../../lab/chaos-rounds/protocol-evidence.ts')
   const evidence = await findEvidence(optionsFromSettings(spec.mode, withNeededSettings(spec)), signal)
-  if (evidence === 'some') return run
+  if (evidence === 'some') return (round) => round
   const ofProtocol = evidence === 'unknown' ? spec.mode.checks.map((check) => (typeof check === 'string' ? check : check.name)) : []
-  return withNothingJudged(run, [...spec.checks, ...ofProtocol])
+  return (round) => withNothingJudged(round, [...spec.checks, ...ofProtocol])
 }
 
 /** Resolves to null if the rounds have no actions, or the user wants no short labs. */

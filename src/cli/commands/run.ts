@@ -37,7 +37,7 @@ import { FindingReports } from './finding-reports.ts'
 import { formatLabList } from './list-labs.ts'
 
 export interface RunCommandOptions
-  extends Pick<RunLabsRequest, 'stopsAtViolation' | 'reproduce' | 'recordsFailures' | 'testNameOf' | 'inOrder' | 'areRounds'> {
+  extends Pick<RunLabsRequest, 'stopsAtViolation' | 'reproduce' | 'amend' | 'recordsFailures' | 'testNameOf' | 'inOrder' | 'areRounds'> {
   readonly reportsFindings?: true
   /** A suite that runs before the labs, and prints its own lines. With it, there may be no labs. */
   readonly firstSuite?: ((output: SuiteOutput, signal: AbortSignal) => Promise<SuiteResult>) | undefined

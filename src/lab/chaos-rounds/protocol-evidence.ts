@@ -6,7 +6,7 @@
 import { setImmediate as nextTask } from 'node:timers/promises'
 import { exitOfSuite } from '../../report/exit-codes.ts'
 import { NOTHING_JUDGED } from '../../report/protocol-warnings.ts'
-import type { RunResult, SuiteResult } from '../../report/result.ts'
+import type { SuiteResult } from '../../report/result.ts'
 import { simulate } from '../../sim/simulate.ts'
 import { exit } from '../../util/exit-code-table.ts'
 import { type ProtocolOptions, simulatedProtocol } from './protocol-timeouts.ts'
@@ -32,13 +32,9 @@ export async function findEvidence(options: ProtocolOptions, signal: AbortSignal
   return evidence
 }
 
-/** Gives the warning to each round that has passed, unless one of these checks has found it valid. */
-export function withNothingJudged(run: RunResult, countingChecks: readonly string[]): RunResult {
-  const hasJudged = ({ checks }: SuiteResult): boolean =>
-    checks.some(({ name, verdict }) => verdict === 'valid' && countingChecks.includes(name))
-  const suites = run.suites.map((suite) => {
-    if (exitOfSuite(suite) !== exit.passed || hasJudged(suite)) return suite
-    return { ...suite, warnings: [...(suite.warnings ?? []), NOTHING_JUDGED] }
-  })
-  return { ...run, suites }
+/** Gives the warning to a round that has passed, unless one of these checks has found it valid. */
+export function withNothingJudged(round: SuiteResult, countingChecks: readonly string[]): SuiteResult {
+  const hasJudged = round.checks.some(({ name, verdict }) => verdict === 'valid' && countingChecks.includes(name))
+  if (exitOfSuite(round) !== exit.passed || hasJudged) return round
+  return { ...round, warnings: [...(round.warnings ?? []), NOTHING_JUDGED] }
 }

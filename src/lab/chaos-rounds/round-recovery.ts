@@ -3,9 +3,12 @@ import type { Mode } from '../../protocol/mode.ts'
 import type { ActionTraits } from '../../protocol/mode-capabilities.ts'
 import { ACTIONS_RECOVER } from '../../protocol/mode-checks.ts'
 import { isOwnOperation } from '../../protocol/mode-commands.ts'
-import { RECOVERY_FAILOVERS } from '../../protocol/recovery-time.ts'
+import { RECOVERY_FAILOVERS, recoveryTimeOf } from '../../protocol/recovery-time.ts'
+import type { SuiteResult } from '../../report/result.ts'
+import type { LabNote } from '../../report/warning.ts'
 import { actionRecoveryMs, REFUSALS } from '../expect/checks/action-trial.ts'
 import { LAB_PREFIX, modeSubjectOf } from '../language/parser/expectation-parser.ts'
+import type { RunOptions } from '../run/run-options.ts'
 import type { Round } from './round.ts'
 
 export const RECOVERY_SECONDS = 30
@@ -35,6 +38,16 @@ export function recoveryCommands(round: Round, leastSeconds = RECOVERY_SECONDS):
     ...(answers === 'unstated' ? [unstated] : []),
     `expect ${acked} >= ${MIN_ANSWERED} within ${2 * seconds}s`,
   ]
+}
+
+/** The user has not written the time of a round's `expect recovered`, so its failure must name the setting from which that time comes. */
+export function withRecoveryAdvice(
+  round: SuiteResult,
+  { mode, settings, nodes }: Pick<RunOptions, 'mode' | 'settings' | 'nodes'>,
+): SuiteResult {
+  if (round.recovered !== 'no') return round
+  const note: LabNote = { code: 'recovery-time', message: `the cluster did not recover. ${recoveryTimeOf(mode, settings, nodes).advice}` }
+  return { ...round, notes: [...(round.notes ?? []), note] }
 }
 
 /** Returns the commands that demand that the round's actions still work. No fault may be in force. */

@@ -1,11 +1,16 @@
 /** What a run remembers for the check `recovers`. */
 import type { Verdict } from '../../checkers/checker.ts'
+import type { Settings } from '../../protocol/mode.ts'
 
 export class RecoveryRecord {
   /** For each probed operation, how many nodes served it at the same time before the first fault. Null until the lab has asked them. */
   baseline: Map<string, number> | null = null
-  /** Whether each node of a protocol answered the read of the baseline itself, without a redirect. */
+  /** Whether each node answered the read of a baseline without a write itself, and not with a redirect. */
   haveAllNodesServed = false
+  /** When the first command began that may have moved a role without a fault, such as `exec`. */
+  firstActionNs: number | null = null
+  /** The settings that each `set` has replaced, the earliest first. */
+  readonly earlierSettings: { readonly settings: Settings; readonly untilNs: number }[] = []
   /** Set if the final `recover` has failed. The check `termination` reports that, so nothing waits for single requests. */
   isUnhealthy = false
   /** The verdict of a wait that has run out. It stands, so that no later check waits again. */

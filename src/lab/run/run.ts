@@ -333,6 +333,7 @@ export class Run implements RunPort {
   async set(name: string, value: string): Promise<void> {
     this.cluster.set(name, value)
     this.health.set(name, value)
+    this.recovery.earlierSettings.push({ settings: this.settings, untilNs: this.clock.nowNs() })
     this.changed.push({ name, value })
     this.events.emit('setting', undefined, { name, value })
     await this.#openComponents.clients.set(name, value)

@@ -61,6 +61,8 @@ export interface RunLabsRequest extends Omit<LabSelection, 'update'>, LabTaskOpt
   readonly course?: Course | undefined
   /** Whether to look for no schedule files. A lab's own command `run` must not load the protocol that such a file names. */
   readonly labsOnly?: boolean
+  /** Adds what only the command that made a lab knows, before the result is stored or shown. */
+  readonly amend?: (result: SuiteResult) => SuiteResult
   /** Gives a lab's result its `testName`. */
   readonly testNameOf?: (result: SuiteResult) => string
   /** Whether to store what did not pass, for `--failed`. */
@@ -245,9 +247,10 @@ async function runTask(
     timing === null || runner === undefined
       ? await runHere(task, options, report, signal)
       : await runSimulatedSuite({ task, options, run: runOptionsForLab({ source, labRun }, options), timing, runner }, report, signal)
+  const amended = request.amend?.(outcome.result) ?? outcome.result
   // The advice for a lab that can be simulated adds flags of `run` to its command.
-  const { canBeSimulated, ...plain } = outcome.result
-  const unnamed = request.reproduce === undefined ? outcome.result : { ...plain, reproduce: request.reproduce(plain) }
+  const { canBeSimulated, ...plain } = amended
+  const unnamed = request.reproduce === undefined ? amended : { ...plain, reproduce: request.reproduce(plain) }
   const result = request.testNameOf === undefined ? unnamed : { ...unnamed, testName: request.testNameOf(unnamed) }
   request.onUnmasked?.(result)
   const masked = credentials.mask(result)

@@ -12,7 +12,7 @@ import { Refusal } from '../commands/command-outcome.ts'
 import { collectEvidence, type Evidence, lastStateOf } from '../diagnosis/evidence.ts'
 import { shortfallField } from '../exercised/load-shortfall.ts'
 import { hasNoRequest, outOfScopeOf } from '../expect/checks/check-runner.ts'
-import { takeBaseline } from '../expect/checks/recovery/baseline.ts'
+import { type BaselineKind, baselineKindOf, takeBaseline } from '../expect/checks/recovery/baseline.ts'
 import { Lab } from '../lab.ts'
 import type { RecordedAnswer } from '../language/answers/answer-update.ts'
 import type { LabBlock, LabRun } from '../language/lab-file/lab-file-types.ts'
@@ -102,6 +102,7 @@ class SuiteRunner {
   /** The clock of the whole lab. Unlike a run's own clock, it does not restart at a `reset`. */
   readonly #clock = new RunClock()
   readonly #forecast: LabForecast
+  readonly #baselineKind: BaselineKind | null
   readonly #crashEnd = new CrashEnd(() => this.#endAtCrash())
   #cut: EarlyEnd = 'none'
   #hasEndedAtCrash = false
@@ -131,6 +132,7 @@ class SuiteRunner {
     const blocks = options.labRun.parts.filter((part): part is LabBlock => part.kind === 'lab')
     this.#blocks = blocks.map((block) => new BlockState(options.source.file, block, options.answers))
     this.#forecast = new LabForecast(options.labRun, performance.now())
+    this.#baselineKind = options.source.lab.checks ? baselineKindOf(options.labRun) : null
     if (options.endsAtCrash === true && options.run.mode.driver !== undefined)
       this.#incidents.onServerIncident = (incident) => this.#crashEnd.onIncident(incident)
   }
@@ -320,8 +322,7 @@ class SuiteRunner {
   }
 
   async #takeBaseline(lab: Lab): Promise<void> {
-    const { source, labRun } = this.#options
-    if (source.lab.checks && !lab.resetting) await takeBaseline(lab.run, labRun, this.#stopping.signal)
+    if (this.#baselineKind !== null && !lab.resetting) await takeBaseline(lab.run, this.#baselineKind, this.#stopping.signal)
   }
 
   #createRunner(lab: Lab): BlockRunner {

@@ -4,7 +4,7 @@ import { FATAL_LINE_EVENT } from '../../protocol/fatal-line.ts'
 import { DEFAULT_LEADER_LABELS } from '../../protocol/leader-labels.ts'
 import type { GlossaryEntry, LeaderLabels, Mode, ModeBanner, SettingSpec, Settings } from '../../protocol/mode.ts'
 import type { ChaosProfile } from '../../protocol/mode-chaos.ts'
-import { RECOVERY_TIME_SETTING } from '../../protocol/recovery-time.ts'
+import { OUT_OF_SERVICE_SETTING, RECOVERY_TIME_SETTING } from '../../protocol/recovery-time.ts'
 import { FIXED_MEMBERS } from '../shared/fixed-members.ts'
 import { drawStderrView } from '../shared/stderr-view.ts'
 import { predictHealth } from '../shared/uncertain-health.ts'
@@ -105,6 +105,7 @@ function modeOfServers(spec: Omit<ServerModeSpec, 'app'>): Mode {
       ...(program === undefined ? [] : [programSetting(program)]),
       KEEP_DATA_SETTING,
       { ...RECOVERY_TIME_SETTING, defaultValue: recoveryTime },
+      OUT_OF_SERVICE_SETTING,
     ],
     presets: {},
     bugs: [],

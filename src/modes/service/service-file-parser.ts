@@ -18,7 +18,7 @@ const MAX_SETTINGS = 8
 const MAX_FATAL_PATTERNS = 32
 /** The settings of every service, and the keys of a lab's front matter. */
 const TAKEN_SETTINGS = [
-  ...['mode', 'nodes', 'seed', 'sync', 'preset', 'bug', 'bug-on', 'bin', 'keep-data', 'recovery-time', 'app'],
+  ...['mode', 'nodes', 'seed', 'sync', 'preset', 'bug', 'bug-on', 'bin', 'keep-data', 'recovery-time', 'out-of-service', 'app'],
   ...['title', 'tags', 'limit', 'checks', 'language'],
 ]
 

@@ -40,6 +40,15 @@ describe('a protocol without a rule', LONG, () => {
     expect(await outcomeOf(`${command} --no-strict`, folderWith())).toEqual([0, ['nothing-judged']])
   })
 
+  test('has the same result in the folder of its round', async () => {
+    const dir = folderWith()
+    await runBuilt(`${CHAOS} --json out.json`.split(' '), '', dir)
+    const [{ folder }] = JSON.parse(readFileSync(join(dir, 'out.json'), 'utf8')).suites
+    const stored = JSON.parse(readFileSync(join(folder, 'result.json'), 'utf8'))
+    expect(stored.warnings).toMatchObject([{ code: 'nothing-judged' }])
+    expect(stored.status).not.toBe('passed')
+  })
+
   test('has no verdict in a search, nor when its result is joined', async () => {
     const dir = folderWith()
     expect(await outcomeOf('sim --mode ./mine.js --for 1s --seeds 1 --jobs 1', dir)).toEqual(WARNED)

@@ -18,6 +18,14 @@ const PAUSE_MS = 100
 /** A protocol's followers may ignore reads, and each lab then begins this much later. */
 const PROTOCOL_TIMEOUT_MS = 250
 
+export type BaselineKind = 'reads' | 'reads-and-writes'
+
+/** Returns null if the lab file needs no baseline. */
+export function baselineKindOf(labRun: LabRun): BaselineKind | null {
+  if (!needsBaseline(labRun)) return null
+  return seesAllData(labRun) ? 'reads' : 'reads-and-writes'
+}
+
 /** Whether the lab has a command after which the cluster must recover. `restart` is a repair that also stops a running node. */
 function needsBaseline({ parts, challenge }: LabRun): boolean {
   // A challenge must repeat exactly, with only the student's requests.
@@ -38,18 +46,18 @@ function seesAllData({ parts }: LabRun): boolean {
 }
 
 /** Call it before the lab's first command on this cluster. A later write of the lab's own could flush one that the fault is to lose. */
-export async function takeBaseline(run: Run, labRun: LabRun, signal: AbortSignal): Promise<void> {
+export async function takeBaseline(run: Run, kind: BaselineKind, signal: AbortSignal): Promise<void> {
   if (run.recovery.baseline !== null) return
   const baseline = new Map<string, number>()
   run.recovery.baseline = baseline
   const { read, write: offeredWrite } = nodeProbesOf(run.mode)
-  const write = seesAllData(labRun) ? undefined : offeredWrite
-  if ((read === undefined && write === undefined) || !needsBaseline(labRun)) return
+  const write = kind === 'reads' ? undefined : offeredWrite
+  if (read === undefined && write === undefined) return
   if (run.mode.driver === undefined) {
     if (read === undefined) return
     const answers = await askAll(run, read, run.cluster.ids, PROTOCOL_TIMEOUT_MS)
     baseline.set(read.f, countWorking(answers))
-    run.recovery.haveAllNodesServed = answers.every(({ kind }) => kind === 'served')
+    run.recovery.haveAllNodesServed = areAllServed(run, answers)
     return
   }
   const endMs = run.clock.nowMs() + START_MS * run.options.patience
@@ -65,6 +73,7 @@ export async function takeBaseline(run: Run, labRun: LabRun, signal: AbortSignal
       hasChanged ||= count !== baseline.get(probe.f)
       hasServed ||= count > 0
       baseline.set(probe.f, count)
+      if (write === undefined) run.recovery.haveAllNodesServed = areAllServed(run, answers)
       // A node that ignores requests costs only one timeout. If all ignore the first, the client program may have been slow to start.
       const responsive = nodes.filter((_, at) => answers[at]?.kind !== 'silent')
       if (responsive.length > 0 || round > 1 || probe !== probes[0]) nodes = responsive
@@ -74,6 +83,10 @@ export async function takeBaseline(run: Run, labRun: LabRun, signal: AbortSignal
     if (!hasServed) await run.clock.delay(PAUSE_MS, signal)
   }
   if (write !== undefined && run.mode.operations.includes('del')) await askAll(run, { ...write, f: 'del', value: null }, nodes)
+}
+
+function areAllServed({ cluster }: Run, answers: readonly ProbeAnswer[]): boolean {
+  return answers.filter(({ kind }) => kind === 'served').length === cluster.ids.length
 }
 
 function askAll(run: Run, probe: Probe, nodes: readonly EndpointId[], timeoutMs?: number): Promise<ProbeAnswer[]> {

@@ -45,8 +45,15 @@ function serviceProbesOf({ operations, data }: Mode): NodeProbes {
   const hasOnlyLists = operations.includes('txn') && write === undefined
   return {
     read: read === undefined ? undefined : { f: read, key: read === 'get' && hasOnlyLists ? listKey(1) : OWN_KEY, value: null },
-    write: write === undefined ? undefined : { f: write, key: OWN_KEY, value: '1' },
+    write: write === undefined ? idleWriteOf(operations) : { f: write, key: OWN_KEY, value: '1' },
   }
+}
+
+/** Returns a write that changes nothing, since nobody holds the lock and the queue is empty. A `lock` could use up a token that a lab expects. */
+function idleWriteOf(operations: readonly string[]): Probe | undefined {
+  if (operations.includes('unlock')) return { f: 'unlock', key: OWN_KEY, value: null }
+  // Without `done`, a `take` subscribes to a broker and consumes what it gets.
+  return operations.includes('done') ? { f: 'take', key: OWN_KEY, value: '1s' } : undefined
 }
 
 export interface ProbeAnswer {
@@ -64,7 +71,9 @@ export async function sendProbe(
   waitMs = READ_TIMEOUT_MS,
 ): Promise<ProbeAnswer> {
   const timeoutMs = Math.max(waitMs, run.mode.data?.operationTimeoutMs?.(probe.f) ?? 0) * run.options.patience
-  const request = { ...probe, timeoutMs, ...(target !== undefined && { via: target }) }
+  // The lab answers a second `push` of the same text itself.
+  const value = probe.f === 'push' ? `${OWN_KEY}-${run.clock.nowNs()}` : probe.value
+  const request = { ...probe, value, timeoutMs, ...(target !== undefined && { via: target }) }
   const result = await (await run.client(client)).invoke(request, { recorded: false, until: run.ending })
   const { outcome, code = 'timeout', why = code, startNs, endNs } = result
   const isServed = outcome === 'ok' || isDataError(code) || run.mode.data?.answerCodes?.includes(code) === true

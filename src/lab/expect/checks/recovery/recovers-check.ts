@@ -3,6 +3,7 @@ import { hasRecoveryTimeSetting } from '../../../../protocol/recovery-time.ts'
 import type { CheckResult } from '../../../../report/result.ts'
 import type { Run } from '../../../run/run.ts'
 import { type Demand, keyDemands, nodeDemands } from './demands.ts'
+import { hasFirstSettings } from './earlier-service.ts'
 import { awaitRecovery, hasHadFault } from './recovery-wait.ts'
 
 export const RECOVERS_CHECK = 'recovers'
@@ -21,13 +22,10 @@ export async function checkRecovers(run: Run, isChaos: boolean): Promise<CheckRe
 }
 
 function demandsOf(run: Run, isChaos: boolean): readonly Demand[] {
-  const { mode, changed, makesFinalReads } = run
-  const { concern } = run.summary()
-  // Settings may stop requests on purpose, but those of a round of chaos never do.
-  const mayRefuse = !isChaos && (changed.length > 0 || (concern.kind !== 'none' && concern.isConfigured === true))
+  const { mode, makesFinalReads } = run
   // The simulator tests the built-in protocols, and their lessons show the last state.
   const isTested = hasRecoveryTimeSetting(mode) || (mode.driver === undefined && (mode.source !== undefined || isChaos))
   const isExempt = (mode.health.excuseOutage?.(false) ?? null) !== null
-  if (!hasHadFault(run) || !isTested || isExempt || !makesFinalReads || mayRefuse) return []
-  return [...nodeDemands(run, ['read', 'write']), ...keyDemands(run, isChaos)]
+  if (!hasHadFault(run) || !isTested || isExempt || !makesFinalReads) return []
+  return [...(hasFirstSettings(run) ? nodeDemands(run, ['read', 'write']) : []), ...keyDemands(run, isChaos)]
 }

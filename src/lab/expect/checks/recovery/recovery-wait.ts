@@ -3,7 +3,7 @@ import type { Verdict } from '../../../../checkers/checker.ts'
 import { formatHistoryValue } from '../../../../checkers/explain/value-format.ts'
 import { finalReadClients } from '../../../../history/final-read-clients.ts'
 import type { EndpointId } from '../../../../protocol/machine.ts'
-import { recoveryTimeOf } from '../../../../protocol/recovery-time.ts'
+import { hasRecoveryTimeSetting, OUT_OF_SERVICE_SETTING, outOfServiceNodes, recoveryTimeOf } from '../../../../protocol/recovery-time.ts'
 import type { Run } from '../../../run/run.ts'
 import type { ReadTarget } from '../final-read-rounds.ts'
 import { checkRetryAdvice } from '../mode-checks.ts'
@@ -42,14 +42,14 @@ class RecoveryWait {
   readonly #run: Run
   readonly #fromNs: number
   readonly #limitMs: number
-  readonly #destroyed: ReadonlySet<EndpointId>
+  readonly #excused: ReadonlySet<EndpointId>
   #isAnnounced = false
 
   constructor(run: Run, fromNs: number) {
     this.#run = run
     this.#fromNs = fromNs
     this.#limitMs = recoveryMs(run)
-    this.#destroyed = destroyedProcesses(run)
+    this.#excused = excusedProcesses(run)
   }
 
   async until(client: EndpointId, demand: Demand): Promise<boolean> {
@@ -59,7 +59,7 @@ class RecoveryWait {
       const isLastTry = this.#waitedMs() >= this.#limitMs
       const answers = await this.#ask(client, demand)
       if (this.#suffices(answers, demand)) return true
-      if (countWorking(answers) === 0 && this.#destroyed.size > 0) return false
+      if (countWorking(answers) === 0 && this.#excused.size > 0) return false
       const subject = subjectOf(demand)
       if (isLastTry) run.recovery.failure ??= this.#notRecovered(demand, answers)
       else if (!this.#isAnnounced) run.events.emit('note', `the check waits for ${subject} to be served`, { waitsFor: subject })
@@ -69,9 +69,15 @@ class RecoveryWait {
     return false
   }
 
-  #suffices(answers: readonly ProbeAnswer[], { nodes }: Demand): boolean {
-    const intact = answers.filter((answer) => !hasFailed(answer) && !this.#destroyed.has(answer.target ?? ''))
-    return countWorking(answers) > 0 && intact.length >= nodes - this.#destroyed.size
+  #suffices(answers: readonly ProbeAnswer[], demand: Demand): boolean {
+    const { nodes, formerServer } = demand
+    if (formerServer !== undefined) {
+      const refuses = answers.some((answer) => answer.target === formerServer && hasFailed(answer)) && !this.#excused.has(formerServer)
+      const hasOneSuccessor = answers.length === this.#targets(demand).length && answers.filter(({ kind }) => kind === 'served').length <= 1
+      return !refuses || hasOneSuccessor
+    }
+    const intact = answers.filter((answer) => !hasFailed(answer) && !this.#excused.has(answer.target ?? ''))
+    return countWorking(answers) > 0 && intact.length >= nodes - this.#excused.size
   }
 
   /** The time in which the machine stalled does not count. */
@@ -89,14 +95,14 @@ class RecoveryWait {
     return answers
   }
 
-  /** Returns the live nodes, the leader first. Where one node is enough, the mode's client may know best which one serves. */
-  #targets({ nodes }: Demand): readonly ReadTarget[] {
+  /** Returns the live nodes, the former server or the leader first. Where one node is enough, the mode's client may know best which one serves. */
+  #targets({ nodes, formerServer }: Demand): readonly ReadTarget[] {
     const run = this.#run
-    const { leader } = run.summary()
+    const first = formerServer ?? run.summary().leader
     const live = run.views().flatMap(({ id, state }) => (state === 'live' ? [id] : []))
-    live.sort((a, b) => Number(b === leader) - Number(a === leader))
+    live.sort((a, b) => Number(b === first) - Number(a === first))
     const isService = run.mode.source !== undefined && run.mode.driver !== undefined
-    if (nodes > 1 || isService) return live
+    if (nodes > 1 || formerServer !== undefined || isService) return live
     return run.mode.data?.finalReads?.nodes === 'all' ? [undefined, ...live] : [undefined]
   }
 
@@ -109,12 +115,16 @@ class RecoveryWait {
     const culprit = isOfKey ? `the key ${formatHistoryValue(demand.probe.key)}` : nodes || 'the cluster'
     const place = nodes === '' ? '' : ` at ${nodes}`
     const seen = `${subjectOf(demand)} still fails${place} after ${this.#limitMs / 1000} s without a fault (${first?.why ?? 'no node runs'})`
-    const before = demand.nodes > 1 ? `. Before the faults, ${demand.nodes} nodes served "${demand.probe.f}"` : ''
+    const servers = demand.formerServer ?? (demand.nodes > 1 ? `${demand.nodes} nodes` : null)
+    const before = servers === null || mode.source === undefined ? '' : `. Before the faults, ${servers} served "${demand.probe.f}"`
+    const { advice } = recoveryTimeOf(mode, settings, cluster.ids.length)
+    const mayBeMeant = !isOfKey && nodes !== '' && hasRecoveryTimeSetting(mode)
+    const ifMeant = mayBeMeant ? `. If the lab makes a node refuse on purpose, name it in the setting ${OUT_OF_SERVICE_SETTING.name}` : ''
     return {
       verdict: 'invalid',
       kind: isOfKey ? 'key' : 'node',
       ...(demand.about === 'key' && { key: demand.probe.key }),
-      why: `${culprit} did not recover: ${seen}${before}. ${recoveryTimeOf(mode, settings, cluster.ids.length).advice}`,
+      why: `${culprit} did not recover: ${seen}${before}. ${advice}${ifMeant}`,
       rows: [['node', 'outcome', 'error'], ...answers.map((one) => [one.target ?? 'any', one.kind, hasFailed(one) ? one.why : ''])],
       witness: [],
       operations: 0,
@@ -123,12 +133,14 @@ class RecoveryWait {
   }
 }
 
-/** Returns the processes that the lab has damaged, wiped or removed. They need not serve, and the data may be gone with them. */
-function destroyedProcesses(run: Run): ReadonlySet<EndpointId> {
+/** Returns the processes that the lab has damaged, wiped, removed or put out of service. They need not serve, and the data may be gone with them. */
+function excusedProcesses(run: Run): ReadonlySet<EndpointId> {
   const struckBy = (kind: string): EndpointId[] => run.history.recorder.faults().flatMap((one) => (one.kind === kind ? one.nodes : []))
   const hasRejoined = (node: EndpointId): boolean => run.views().some(({ id, state }) => id === node && state === 'live')
   const left = struckBy('retired').filter((node) => !hasRejoined(node))
-  return new Set([...run.damaged.keys(), ...struckBy('wipe'), ...left, ...(run.driver.operator?.absent.keys() ?? [])])
+  const named = outOfServiceNodes(run.mode, run.settings)
+  const absent = run.driver.operator?.absent.keys() ?? []
+  return new Set([...run.damaged.keys(), ...struckBy('wipe'), ...left, ...absent, ...named])
 }
 
 function subjectOf({ probe: { f, key }, about }: Demand): string {
