@@ -25,7 +25,7 @@ import { NOTHING_BROKEN, resolvedFaultText, resolvedParts } from './commands/fau
 import { EndlessWaitGuard } from './commands/stopped-time/endless-wait-guard.ts'
 import { clientOfCommand } from './commands/transactions/open-transactions.ts'
 import { ExerciseTally } from './exercised/exercise-tally.ts'
-import { testAssumedClaims } from './exercised/unconfirmed-health.ts'
+import { testAssumedClaims, testTemporaryOutage } from './exercised/unconfirmed-health.ts'
 import { AlwaysMonitor, type AlwaysResult } from './expect/always-monitor.ts'
 import { runCheck } from './expect/checks/check-runner.ts'
 import { withFinalDrain } from './expect/checks/final-drain.ts'
@@ -219,8 +219,10 @@ export class Lab implements LabPort {
     if (command.name === 'nothing') return { status: 'ok', ms: 0 }
     if (this.#closing !== null) return { ...refused('the lab is closed'), ms: 0 }
     const { run } = this
-    if (this.session.isTest && author === 'person' && hasEffect(command, 'repair', 'setting', 'membership'))
-      await testAssumedClaims(this.#scope(this.#stopping.signal, 'lab'), { restartsNodes: command.name === 'recover' })
+    const isOfTest = this.session.isTest && author === 'person'
+    if (isOfTest && hasEffect(command, 'repair', 'setting', 'membership'))
+      await testAssumedClaims(this, { restartsNodes: command.name === 'recover' })
+    if (isOfTest && hasEffect(command, 'claim', 'wait')) testTemporaryOutage(this)
     const line = {
       text: command.text,
       speed: run.clock.speed,

@@ -79,6 +79,8 @@ export class Session {
   readonly assumedClaims = new Map<string, AssumedClaim>()
   /** Those of the assumed claims that a write of the lab has refuted. */
   readonly refutedClaims: AssumedClaim[] = []
+  /** The write that is testing the assumed claims beside the lab's commands. */
+  trialWrite: Promise<void> | null = null
   /** Set if the session is a test. The lab then waits and sends requests for missing evidence, which would surprise a person. */
   isTest = false
   /** Set while a student plays the lab as a lesson. */

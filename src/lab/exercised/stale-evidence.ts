@@ -33,6 +33,8 @@ export function warnIfVerdictStale(scope: Scope, name: string, { verdict, notJud
 export function warnIfFaultUnjudged({ run, session }: Pick<CommandScope, 'run' | 'session'>): void {
   const change = run.changes.lastDisturbance
   if (change === null || (session.lastJudgedNs ?? -1) >= change.atNs) return
+  // A claim or check that is stale has said so itself.
+  if (session.warnings.some(({ code }) => code === 'stale-evidence')) return
   const ofHistory = [...run.checked].filter(([, { verdict }]) => verdict.operations > 0)
   const isCurrent = ({ verdict, atNs }: TimedVerdict): boolean => verdict.notJudged === undefined && atNs >= change.atNs
   if (ofHistory.length === 0 || ofHistory.some(([, checked]) => isCurrent(checked))) return

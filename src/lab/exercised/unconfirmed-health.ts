@@ -8,7 +8,11 @@ import { DEFAULT_OPERATION_TIMEOUT_MS } from '../../protocol/time.ts'
 import { abortableDelay, type CommandScope, noteAddedWait } from '../commands/command-context.ts'
 import { holdsIn } from '../expect/health-expectation.ts'
 import type { Expectation } from '../language/command-ast.ts'
+import { activeTimers } from '../run/active-faults.ts'
 import { mayAddWait } from '../run/lab-timers.ts'
+import type { AssumedClaim } from '../session.ts'
+
+type Scope = Pick<CommandScope, 'run' | 'session'>
 
 const POLL_MS = 20
 const [LAB_CLIENT = ''] = finalReadClients
@@ -51,20 +55,49 @@ function awaitConfirmation(scope: CommandScope, expectation: Expectation): void 
  * Sends a write if a claim still rests on the prediction that writes fail. Call it before the fault ends. A write halts a node whose disk
  * is full or failing, so such a disk is tried only if the repair restarts nodes.
  */
-export async function testAssumedClaims(
-  { run, session }: CommandScope,
-  { restartsNodes }: { readonly restartsNodes: boolean },
-): Promise<void> {
+export async function testAssumedClaims({ run, session }: Scope, { restartsNodes }: { readonly restartsNodes: boolean }): Promise<void> {
+  await session.trialWrite
+  const claims = testableClaims({ run, session }, restartsNodes)
+  if (claims.length === 0) return
+  const hasSucceeded = await tryWrite(run)
+  for (const { assumption } of claims) assumption.isConfirmed = true
+  if (hasSucceeded) session.refutedClaims.push(...claims)
+}
+
+/**
+ * Call it before a command that waits. An outage that ends by a failover or by `for=` would be over before the next repair. So the write
+ * is sent beside that command. Its success refutes nothing, since the outage may have just ended.
+ */
+export function testTemporaryOutage({ run, session }: Scope): void {
+  if (session.trialWrite !== null || session.assumedClaims.size === 0) return
+  const mayEnd = run.health.predicted.uncertain || activeTimers(run.timedFaults).length > 0
+  if (!mayEnd) return
+  const claims = testableClaims({ run, session }, false)
+  if (claims.length === 0) return
+  const confirm = (hasSucceeded: boolean): void => {
+    for (const { assumption } of claims) assumption.isConfirmed ||= !hasSucceeded
+  }
+  session.trialWrite = tryWrite(run)
+    // The write is rejected only if the cluster closes, and the claims then stay unconfirmed.
+    .then(confirm, () => {})
+    .finally(() => {
+      session.trialWrite = null
+    })
+}
+
+function testableClaims({ run, session }: Scope, restartsNodes: boolean): readonly AssumedClaim[] {
   const claims = [...session.assumedClaims.values()].filter(({ assumption }) => !assumption.isConfirmed && assumption.toNs === null)
   const canWrite = run.mode.operations.includes('put') && !isOwnOperation(run.mode, 'put') && run.clock.speed > 0
-  if (claims.length === 0 || !canWrite) return
+  if (claims.length === 0 || !canWrite) return []
   const mayHalt = run.processViews().some(({ id }) => run.cluster.diskOf(id).full || run.cluster.diskOf(id).fail)
-  if (mayHalt && !restartsNodes) return
+  return mayHalt && !restartsNodes ? [] : claims
+}
+
+async function tryWrite(run: Scope['run']): Promise<boolean> {
   const client = await run.client(LAB_CLIENT)
   const write = { f: 'put', key: WRITE_PROBE_KEY, value: '1', timeoutMs: DEFAULT_OPERATION_TIMEOUT_MS }
   const { outcome } = await client.invoke(write, { recorded: false })
-  for (const { assumption } of claims) assumption.isConfirmed = true
-  if (outcome === 'ok') session.refutedClaims.push(...claims)
+  return outcome === 'ok'
 }
 
 /** Returns the unconfirmed assumptions without which the expectation would not hold. */

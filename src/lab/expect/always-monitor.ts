@@ -63,6 +63,12 @@ export function alwaysResultToCheck({ text, verdict, why, evidence }: AlwaysResu
   return { name: `always ${text}`, verdict, why, evidence, witness: [], operations: 0, open: 0, passed: verdict === 'valid' }
 }
 
+interface Patience {
+  /** Whether a rule that is violated right now gets its `within` period to recover. */
+  readonly patient: boolean
+  readonly until?: AbortSignal
+}
+
 export class AlwaysMonitor {
   readonly #scope: () => CommandScope
   readonly #timer: NodeJS.Timeout
@@ -117,10 +123,10 @@ export class AlwaysMonitor {
   }
 
   /** Evaluates the rules on all that has happened so far, which includes waiting for the effect of a recent fault. `patient` is as in `finish`. */
-  async catchUp({ patient } = { patient: false }): Promise<void> {
+  async catchUp(patience: Patience = { patient: false }): Promise<void> {
     if (this.#stateRules.length === 0) return
     await awaitLoadReports(this.#scope().run, this.#scope().signal)
-    await Promise.all(this.#stateRules.map((rule) => this.#pollUntilSettled(rule, { patient })))
+    await Promise.all(this.#stateRules.map((rule) => this.#pollUntilSettled(rule, patience)))
   }
 
   /** Runs `setMark` and restarts the rules' counters. An operation that is still open then counts after the mark. */
@@ -197,14 +203,15 @@ export class AlwaysMonitor {
     return { ...this.#scope(), line: rule.line, ruleBaseline: () => rule.baseline }
   }
 
-  async #pollUntilSettled(rule: ArmedRule, { patient }: { readonly patient: boolean }): Promise<void> {
+  async #pollUntilSettled(rule: ArmedRule, { patient, until }: Patience): Promise<void> {
     const { signal, run } = this.#scope()
     const endNs = run.clock.nowNs() + FAULT_SETTLE_MS * 1e6
     await this.#poll(rule)
     // If the last fault is too recent for its effect to show, wait briefly, even if `patient` is false.
     const watch = isCheckerVerdict(rule) ? null : EffectWatch.of(this.#scope(), rule.expectation)
     const isEarly = (): boolean => (rule.lastEvaluation?.early === true && run.clock.nowNs() < endNs) || watch?.isOpen === true
-    while (rule.judgement === null && (isEarly() || (patient && rule.brokenSinceNs !== null)) && !signal.aborted) {
+    const isStopped = (): boolean => signal.aborted || until?.aborted === true
+    while (rule.judgement === null && (isEarly() || (patient && rule.brokenSinceNs !== null)) && !isStopped()) {
       await abortableDelay(POLL_MS, signal)
       await this.#poll(rule)
     }

@@ -24,10 +24,9 @@ export async function awaitScheduledCommands(
 
 /** Collects the evidence that the recovery of the final checks would destroy. */
 export async function judgeUnderFaults(lab: Lab, signal: AbortSignal): Promise<void> {
-  const { run, session } = lab
   // The recovery would end a violation that `always … within` is still timing.
-  await lab.always.catchUp({ patient: true })
-  if (session.isTest) await testAssumedClaims({ run, session, signal, author: 'lab' }, { restartsNodes: true })
+  await lab.always.catchUp({ patient: true, until: signal })
+  if (lab.session.isTest && !signal.aborted) await testAssumedClaims(lab, { restartsNodes: true })
 }
 
 /** Makes the checks of the lab's end before the `reset` in `line`. The `always` rules go on, and are judged at the end. */

@@ -220,7 +220,6 @@ describe('run', () => {
         note: expect.any(Function),
         onUnmasked: expect.any(Function),
         stdin: null,
-        strict: false,
         tags: ['ci', 'fast'],
         jobs: 2,
         repeat: 3,

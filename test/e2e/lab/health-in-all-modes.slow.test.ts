@@ -9,18 +9,17 @@ import { simulatedTable } from '../simulated-table.ts'
 const FIXTURES = join(ROOT, 'test/fixtures/health')
 const MUST_FAIL = ['restart-all.md', 'jobs-all-broken.md']
 
-const addStrictly = simulatedTable('--strict')
 const add = simulatedTable()
 
 describe.each(readdirSync(FIXTURES))('%s', (name) => {
-  const result = addStrictly(readFileSync(join(FIXTURES, name), 'utf8'))
+  const result = add(readFileSync(join(FIXTURES, name), 'utf8'))
   test('on the simulated computer', async () => {
     const suite = await result()
     expect(suite.status, reasonsOf(suite).join('\n')).toBe(MUST_FAIL.includes(name) ? 'failed' : 'passed')
   })
 
   test('on the real computer', { tags: 'deep' }, async () => {
-    const { code, out } = await runBuilt(['run', join(FIXTURES, name), '--strict'])
+    const { code, out } = await runBuilt(['run', join(FIXTURES, name)])
     expect(code, out).toBe(MUST_FAIL.includes(name) ? 1 : 0)
   })
 })
@@ -52,14 +51,10 @@ for (const [front, commands] of [
   ['mode: raft', 'put a 1; wait 1s; isolate leader; expect not healthy for 3s'],
   ['mode: raft', 'put a 1; let old = leader; isolate $old; expect degraded; expect leader != $old within 1s'],
   ['mode: raft', 'put a 1; disk follower slow=20s; expect not healthy within 10ms'],
-  ['mode: jobs', 'job a; cut n1 | n2; expect healthy for 3s'],
-  ['mode: nfs, checks: none', 'create f; disk n1 slow=20s; expect unhealthy within 10ms'],
-  ['mode: borg', 'submit web; disk v0 full; expect unhealthy within 10ms'],
-  ['mode: gfs', 'append log a; disk all full; expect unhealthy within 10ms'],
-  ['mode: bayou', 'book m 10 11; disk n1 full; expect degraded for 3s'],
   ['mode: sharded', 'put a 1; drain g2; kill g1; expect unhealthy; expect predicted = unhealthy'],
   ['mode: raft', 'load start rate=20/s mix=put:100; wait 1s; cut leader | clients; expect unhealthy within 10s for 3s'],
   ['mode: primary, silence: 8s', 'put a 1; kill primary; expect unhealthy; expect degraded within 15s'],
+  ['mode: raft', 'put a 1; disk all slow=20s for=6s; expect unhealthy; wait 7s; expect healthy within 30s'],
   ['mode: memcache, checks: none', 'put a 1; cut clients | d0; expect not healthy for 3s'],
   ['mode: dynamo, nodes: 3, w: 3, durability: one', 'put a 1; disk all slow=5s; expect not healthy for 1s'],
   ['mode: raft', 'put a 1; kill n2 for=2s; wait 500ms; kill n3 for=2s; expect degraded'],
@@ -72,6 +67,22 @@ for (const [front, commands] of [
   test(`${front}: ${commands}`, async () => {
     const suite = await result()
     expect(suite.status, reasonsOf(suite).join('\n')).toBe('passed')
+  })
+}
+
+// These faults meet no message and no write, so the claims hold, but the labs have no verdict.
+for (const [front, commands] of [
+  ['mode: jobs', 'job a; cut n1 | n2; expect healthy for 3s'],
+  ['mode: nfs, checks: none', 'create f; disk n1 slow=20s; expect unhealthy within 10ms'],
+  ['mode: borg', 'submit web; disk v0 full; expect unhealthy within 10ms'],
+  ['mode: gfs', 'append log a; disk all full; expect unhealthy within 10ms'],
+  ['mode: bayou', 'book m 10 11; disk n1 full; expect degraded for 3s'],
+]) {
+  const result = add(labOf(front, commands))
+  test(`${front}: ${commands}`, async () => {
+    const suite = await result()
+    expect([suite.cases[0].status, suite.status], reasonsOf(suite).join('\n')).toEqual(['passed', 'unknown'])
+    expect(suite.warnings.map(({ code }) => code)).toContain('fault-never-struck')
   })
 }
 

@@ -83,7 +83,9 @@ test('a stale read fails the check of a lab that asks to be simulated', async ()
 })
 
 test.each(['register.ts', 'gossip/object-role.ts'])("a user's protocol repeats: %s", async (file) => {
-  const folder = folderWith({ 'a.md': lab(`mode: ${join(ROOT, 'examples', file)}`, '> load start\n> wait 1s\n> load stop') })
+  const folder = folderWith({
+    'a.md': lab(`mode: ${join(ROOT, 'examples', file)}`, '> load start\n> wait 1s\n> load stop\n> expect acked > 0'),
+  })
   const [first, second] = [await run(folder, 'a.md', '--timing', '7'), await run(folder, 'a.md', '--timing', '7')]
   expect(first.suites[0].status).toBe('passed')
   expect(hashesOf(second)).toEqual(hashesOf(first))
@@ -162,7 +164,7 @@ test('a simulated session writes its report, refuses real servers, and goes on',
   expect(out).toContain('run s.md --simulated --timing 7')
 })
 
-test('a check of the key that gives its points to a wrong solution is reported, with that student', async () => {
+test('a check of the key that has judged nothing of a wrong solution gives it no points, and leaves it to the teacher', async () => {
   const paper = (solution) =>
     `${lab('mode: raft\nnodes: 3\nchecks: none\nsimulated: true', '> put a 1')}\`\`\`lab todo a\n> put a 2\n${solution}\n\`\`\`\n\`\`\`lab check a points=2\n> expect unserved-ops = 0\n\`\`\`\n`
   const folder = folderWith({
@@ -170,10 +172,9 @@ test('a check of the key that gives its points to a wrong solution is reported, 
     'class/ada.md': paper('> kill follower\n> put a 3'),
     'class/bob.md': paper('> kill all'),
   })
-  const { out, err } = await runBuilt(['mark', 'class', '--key', 'key.md', '--csv', 'marks.csv'], '', folder)
-  expect((out + err).split('\n').filter((line) => line.includes('unserved-ops') && line.includes('warning'))).toEqual([
-    expect.stringContaining('bob'),
-  ])
+  const { code } = await runBuilt(['mark', 'class', '--key', 'key.md', '--csv', 'marks.csv'], '', folder)
+  expect(code).toBe(3)
+  expect(readFileSync(join(folder, 'marks.csv'), 'utf8')).toMatch(/^ada,a,2,2,.*\nbob,a,,2,.*unserved-ops.*not marked/m)
 })
 
 test('marking a class twice gives the same table', async () => {

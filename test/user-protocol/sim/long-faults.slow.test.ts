@@ -105,7 +105,7 @@ describe('long faults', () => {
   test('leave a longer timer alone and name it, until the length is raised', async () => {
     const { broken, scope } = await seeds(failover(200_000), 24)
     expect(broken).toEqual([])
-    expect(scope).toEqual({ longestFaultMs: 125_000, timersNotOutlasted: [{ name: 'silence', ms: 200_000, node: 'n2' }] })
+    expect(scope).toEqual({ hasJudged: true, longestFaultMs: 125_000, timersNotOutlasted: [{ name: 'silence', ms: 200_000, node: 'n2' }] })
     expect((await seeds(failover(200_000, { longestMs: 300_000 }), 24)).broken).toContain('one primary')
   })
 

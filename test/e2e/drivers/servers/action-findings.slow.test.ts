@@ -47,7 +47,7 @@ describe.runIf(process.platform === 'linux')('a service with actions', () => {
       'chaos stop',
       'restart n1 n2 n3',
     ])
-    expect([code, codesOf(suite.warnings), codesOf(suite.notes)], err).toEqual([0, ['action-never-succeeded'], ['alarming-log']])
+    expect([code, codesOf(suite.warnings), codesOf(suite.notes)], err).toEqual([4, ['action-never-succeeded'], ['alarming-log']])
     expect(suite.exercised.chaos.actions.join.successes).toBeGreaterThan(0)
   })
 

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest'
 import { simulatedTable } from '../../simulated-table.ts'
 
-const add = simulatedTable('--seed', '1')
+const add = simulatedTable('--seed', '1', '--no-strict')
 
 /** A step that must get the warning. Every other step must get none. */
 const warns = (step: string) => ({ step })

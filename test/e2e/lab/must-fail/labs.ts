@@ -217,7 +217,7 @@ export const WARNINGS: Readonly<Record<string, FailingLab>> = {
   'no connection to close': { ...APPLICATION, steps: ['!disconnect c7 | n1 as=close', 'write timeout=20s'], reason: NEVER_STRUCK },
   'an idle link of Maelstrom': {
     front: ['mode: maelstrom', 'workload: broadcast', 'bin: ./maelstrom/broadcast.mjs', 'nodes: 2'],
-    steps: ['!cut n0 | n1', 'read via=n0 timeout=20s', 'heal'],
+    steps: ['!cut n0 | n1', 'read via=n0 timeout=20s', 'expect acked = 1', 'heal'],
     reason: NEVER_STRUCK,
     needsProcesses: true,
   },

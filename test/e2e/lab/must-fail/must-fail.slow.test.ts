@@ -134,12 +134,15 @@ describe('a similar lab that is right passes', () => {
   passes(
     'each network fault with a request on its link',
     [],
-    LINK_FAULTS.flatMap((fault) => [fault, 'put a 1 as=c7', '=*', 'put a 2 as=c7', '=*', 'recover']),
+    [...LINK_FAULTS.flatMap((fault) => [fault, 'put a 1 as=c7', '=*', 'put a 2 as=c7', '=*', 'recover']), 'expect healthy'],
     withFaults(LINK_FAULTS),
   )
 
-  passes('chaos without any request', FIVE, ['chaos start faults=cut,loss every=200ms', 'wait 3s', 'chaos stop'], (outcome) =>
-    expect(faultsOf(outcome)).not.toEqual([]),
+  passes(
+    'chaos without any request',
+    FIVE,
+    ['chaos start faults=cut,loss every=200ms', 'wait 3s', 'chaos stop', 'expect healthy'],
+    (outcome) => expect(faultsOf(outcome)).not.toEqual([]),
   )
 
   passes(
@@ -159,7 +162,7 @@ describe('a similar lab that is right passes', () => {
   passes(
     'each fault of a disk or clock with a write',
     [],
-    DISK_AND_CLOCK.flatMap((fault) => [fault, 'put a 1', '=*', 'recover']),
+    [...DISK_AND_CLOCK.flatMap((fault) => [fault, 'put a 1', '=*', 'recover']), 'expect healthy'],
     withFaults(DISK_AND_CLOCK),
   )
 

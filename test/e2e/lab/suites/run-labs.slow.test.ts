@@ -19,7 +19,7 @@ test('a lab stops at its first failure, skips later blocks and still runs checke
           block('Never', ['> get city']),
       ),
       'unknown.md': labText(block('Nothing was asked', ['> expect linearizable']), 'checks: none'),
-      'none.md': labText(block('No checks', ['> status', '*']), 'checks: none'),
+      'none.md': labText(block('No checks', [PUT]), 'checks: none'),
       'violates.md': labText(block('A background write fails', ['> wake n1 &', '> wait 300ms']) + block('Never', [PUT])),
     },
     { jobs: 2 },
@@ -63,7 +63,7 @@ test('a check block uses the counts and commands of its todo block, not its own'
   const ran = await run(
     {
       'fair.md': todo([PUT, '> kill follower']),
-      'often.md': todo(['> kill follower', '> mark', '> wake last', '*', '> sleep follower for=1s']),
+      'often.md': todo(['> kill follower', '> mark', '> wake last', 'refused: *', '> sleep follower for=1s']),
       'means.md': todo(['> kill follower', '> at 0s restart last']),
     },
     { jobs: 2 },
@@ -220,7 +220,7 @@ test('a file runs once per listed mode; a duplicate or unknown mode is refused',
 
 test('update rewrites all mismatched answers in one run, and leaves assertions unchanged', async () => {
   const text = labText(
-    block('Ask', [PUT, 'nope', '> get city', 'Turku', '> get none', 'none', '> wake n1', '> expect failed = 0']),
+    block('Ask', [PUT, 'nope', '> get city', 'Turku', '> get none', 'none', '> wake n1', 'refused: *', '> expect failed = 0']),
     'checks: none',
   )
   const ran = await run({ 'a.md': text }, { update: true })
