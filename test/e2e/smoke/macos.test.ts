@@ -44,10 +44,10 @@ describe.runIf(process.platform === 'darwin' || process.env.SPLITBRAIN_IMITATE_M
     expect(err).toContain('warning: on macOS')
   })
 
-  test('a lab of real servers is skipped, and their mode is refused, with the reason', async () => {
+  test('a lab of real servers is no pass, and their mode is refused, with the reason', async () => {
     const reason = expect.stringContaining('real servers need Linux')
     const folder = papers({ 'core.md': keyText(fence('lab', '> put city Oslo timeout=20s')) })
-    expect(await runBuilt(['run', 'etcd/watch-resume', 'core.md'], '', folder)).toMatchObject({ code: 0, out: reason })
+    expect(await runBuilt(['run', 'etcd/watch-resume', 'core.md'], '', folder)).toMatchObject({ code: 3, out: reason })
     expect(await runBuilt(['--mode', 'redis'], '', freshFolder(), { ...process.env, PATH: '' })).toMatchObject({ code: 3, err: reason })
   })
 
