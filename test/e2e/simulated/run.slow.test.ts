@@ -174,7 +174,7 @@ test('a check of the key that has judged nothing of a wrong solution gives it no
   })
   const { code } = await runBuilt(['mark', 'class', '--key', 'key.md', '--csv', 'marks.csv'], '', folder)
   expect(code).toBe(3)
-  expect(readFileSync(join(folder, 'marks.csv'), 'utf8')).toMatch(/^ada,a,2,2,.*\nbob,a,,2,.*unserved-ops.*not marked/m)
+  expect(readFileSync(join(folder, 'marks.csv'), 'utf8')).toMatch(/^ada,a,2,2,.*\r\nbob,a,,2,.*unserved-ops.*not marked/m)
 })
 
 test('marking a class twice gives the same table', async () => {
