@@ -23,8 +23,8 @@ export interface OpenLabOptions {
   readonly simulated?: boolean
   /** The seed of the simulated computer's delays: a whole number from 0 to 999999999999. It implies `simulated`. Default 1. */
   readonly timing?: number
-  /** Settings as the command line and front matter write them: `{ preset: 'fast', 'pre-vote': 'off', w: 2 }`. */
-  readonly settings?: Readonly<Record<string, string | number>>
+  /** Settings as the command line and front matter write them: `{ preset: 'fast', 'pre-vote': 'off', w: 2 }`. Only `pass-env` takes a list. */
+  readonly settings?: Readonly<Record<string, string | number | readonly string[]>>
   /** Modes with real servers: your application, or just the command that starts it. The lab runs it as `a1`. */
   readonly app?: string | readonly string[] | AppOptions
   /** Multiplies operation and `within` timeouts. Default 1. */
@@ -83,6 +83,8 @@ export interface AppOptions {
   readonly dir?: string
   /** Further variables. `{NAME}` in a value stands for a variable that the lab sets, such as `{DATABASE_URL}`. */
   readonly env?: Readonly<Record<string, string | number>>
+  /** The names of your own variables that the programs get. They inherit only a few, such as PATH. */
+  readonly 'pass-env'?: string | readonly string[]
   /** The stores that the application needs. Each that the mode does not run is one server without faults. */
   readonly stores?: readonly ('postgres' | 'redis')[]
   /** `port` (the default): PORT accepts a connection. A path such as `/health`: GET succeeds. `none`: it does not listen. */

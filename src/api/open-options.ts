@@ -1,6 +1,8 @@
 /** Checks the options of `openLab`, before any thread or process starts. */
+
 import { inspect } from 'node:util'
 import type { OpenLabOptions } from '../api-types.ts'
+import { PASS_ENV } from '../protocol/program-environment.ts'
 import { DEFAULT_TIMING, isTiming, MAX_TIMING } from '../protocol/timing-seed.ts'
 import { checkOptionNames, PRINTABLE_TYPES, usageError } from './argument-checks.ts'
 
@@ -82,7 +84,8 @@ function settingsOf(settings: unknown): Readonly<Record<string, string>> {
   if (typeof settings !== 'object' || settings === null) throw wrongOption('settings', "an object such as { preset: 'fast' }", settings)
   const given = Object.entries(settings).filter(([, value]) => value !== undefined)
   for (const [name, value] of given)
-    if (!PRINTABLE_TYPES.includes(typeof value)) throw wrongOption(`settings.${name}`, 'a string or a number', value)
+    if (!PRINTABLE_TYPES.includes(typeof value) && !(name === PASS_ENV && Array.isArray(value)))
+      throw wrongOption(`settings.${name}`, 'a string or a number', value)
   return Object.fromEntries(given.map(([name, value]) => [name, String(value)]))
 }
 

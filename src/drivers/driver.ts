@@ -144,6 +144,8 @@ export interface ScriptRequest {
   readonly cwd: string
   /** Added to the environment, beside the servers' addresses. */
   readonly variables: Readonly<Record<string, string>>
+  /** The user's variables that this line gets, beside those of the run. */
+  readonly passEnv?: readonly string[]
   /** Receives the whole standard output, without the standard error. */
   onStdout?(chunk: Buffer): void
   /** Kills the shell and its descendants. */

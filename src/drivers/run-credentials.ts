@@ -7,7 +7,7 @@ import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import { parseEnv } from 'node:util'
 import { hasApp } from '../protocol/application/app-spec.ts'
-import { Credentials, type Variables } from '../protocol/application/credentials.ts'
+import { Credentials, EXEC_COMMAND, type Variables } from '../protocol/application/credentials.ts'
 import { envFilesNamedIn, isEnvFileName } from '../protocol/application/env-file-names.ts'
 import { envFileValues } from '../protocol/application/env-file-values.ts'
 import { parseJson, textsIn } from '../protocol/application/json-path.ts'
@@ -20,7 +20,6 @@ import { filesNamedBy, foldersOfSharedPrograms, type NamedFiles, syntaxOf } from
 
 /** Linux allows 2 MB for the arguments and variables of a program together, by default. */
 const MAX_ENV_FILE_BYTES = 2 * 1024 * 1024
-const EXEC_COMMAND = /\bexec /
 
 /** The options of a run, or what its folder has recorded of them. */
 export interface CredentialSources {

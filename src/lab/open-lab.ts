@@ -67,8 +67,8 @@ export function runOptionsOf(
       `${goesOnFrom.name} ran in ${goesOnFrom.mode} mode, so it cannot be resumed in ${mode.name} mode. Resume it without naming a mode`,
     )
   }
-  const given = Object.entries({ ...request.settings, ...settingsOfApp(request.app) }).map(
-    ([name, value]): SettingChange => ({ name, value }),
+  const given = [request.settings ?? {}, settingsOfApp(request.app)].flatMap((settings) =>
+    Object.entries(settings).map(([name, value]): SettingChange => ({ name, value })),
   )
   given.unshift(...earlierSettings(mode, request.hasEarlierDefaults), ...strictSettings(mode, request.strict))
   if (request.nodes !== undefined) given.push({ name: 'nodes', value: String(request.nodes) })

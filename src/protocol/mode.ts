@@ -59,6 +59,8 @@ export interface SettingSpec {
     | 'groups'
     | 'counts'
     | 'durations'
+    /** Names of environment variables. Each given value adds to the default and to the earlier ones. */
+    | 'names'
     /** Free text. The mode must check it in `Mode.validateSettings`. */
     | 'text'
   readonly choices?: readonly string[]

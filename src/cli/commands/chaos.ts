@@ -143,8 +143,9 @@ async function shortLabsOf(spec: RoundSpec, flags: ChaosFlags, budget: ShortLabB
   return new (await import('./chaos-short-labs.ts')).ShortLabs(spec, flags, budget)
 }
 
-function settingsOf(mode: Mode, { set = [], nodes, bin }: ChaosFlags): SettingChange[] {
-  const settings = [...set, ...(nodes === undefined ? [] : [`nodes=${nodes}`])].map(readAssignment)
+function settingsOf(mode: Mode, { set = [], nodes, bin, passEnv = [] }: ChaosFlags): SettingChange[] {
+  const passed = mode.driver === undefined ? [] : passEnv.map((name) => `pass-env=${name}`)
+  const settings = [...set, ...passed, ...(nodes === undefined ? [] : [`nodes=${nodes}`])].map(readAssignment)
   if (settings.some(({ name }) => name === 'seed')) throw new UsageError('each round has its own seed. Give the first with --seed')
   // Without its program, this mode has no valid settings from which to write a round.
   return mode.driver === 'maelstrom' && bin !== undefined ? [...settings, { name: 'bin', value: bin }] : settings
@@ -197,11 +198,12 @@ function refuseUnjudged({ name, data, checks }: Mode, added: readonly string[]):
 
 /** The command names no lab file, so that it also works away from the machine on which the round failed. */
 function repeatCommand(flags: ChaosFlags, { seed, simulated }: Pick<SuiteResult, 'seed' | 'simulated'>, rounds: number): string {
-  const { mode, nodes, set, check, patience, realTime, strict } = flags
+  const { mode, nodes, set, passEnv, check, patience, realTime, strict } = flags
   const values = {
     mode,
     nodes,
     set,
+    'pass-env': passEnv,
     check,
     ...(rounds > 0 && choiceFlags(flags)),
     seed,

@@ -220,7 +220,7 @@ async function toRequest(context: CliContext, paths: readonly string[], flags: R
 }
 
 async function applicationOf(flags: RunFlags): Promise<Pick<RunLabsRequest, 'appSettings' | 'appFlags'>> {
-  const { app, appFile, appCopies, appEnv, appWrite, appRead, appRate, appRestart } = flags
+  const { app, appFile, appCopies, appEnv, appWrite, appRead, appRate, appRestart, passEnv } = flags
   const given = settingsIn({
     app,
     'app-copies': appCopies,
@@ -229,6 +229,7 @@ async function applicationOf(flags: RunFlags): Promise<Pick<RunLabsRequest, 'app
     'app-read': appRead,
     'app-rate': appRate,
     'app-restart': appRestart,
+    'pass-env': passEnv,
   })
   const overrides = [...given, ...settingsIn({ 'app-dir': app === undefined ? undefined : process.cwd() })]
   const described = appFile === undefined ? [] : (await import('../../lab/suites/app-file.ts')).readAppFile(appFile)

@@ -21,6 +21,7 @@ const OF_RUN = [
   'patience',
   'realTime',
   'bin',
+  'passEnv',
   'reporter',
   'json',
   'junit',
@@ -49,7 +50,7 @@ export const ROUND_FLAGS = [
 
 /** The headings of the help, each with its flags. */
 const HELP_GROUPS: Readonly<Record<string, readonly string[]>> = {
-  'The system:': ['mode', 'nodes', 'set', 'bin'],
+  'The system:': ['mode', 'nodes', 'set', 'bin', 'passEnv'],
   'How long to look:': ['rounds', 'for', 'search', 'shortLabs', 'keepGoing', 'seed'],
   'The faults of a round:': ['faults', 'survives', 'length', 'failoverTime', 'extraFault', 'actions'],
   'The load and the checks of a round:': ['rate', 'clients', 'keys', 'check', 'strict'],

@@ -6,11 +6,11 @@ import { messageOf } from '../../util/error-message.ts'
 import { parseOpsRate } from '../../util/units.ts'
 import { addMinimiseFlags, type MinimiseFlags } from './minimise-flags.ts'
 import { parseCiSliceFlag, parseJobCount, parseNodeCount, parsePatienceFlag, parseRepeatCount, parseSeedFlag } from './number-parsers.ts'
-import { addFolderFlag, addRealTimeFlag, type FolderFlag, type RealTimeFlag } from './shared-flags.ts'
+import { addFolderFlag, addPassEnvFlag, addRealTimeFlag, type FolderFlag, type PassEnvFlag, type RealTimeFlag } from './shared-flags.ts'
 import { addSimulatedFlags, type SimulatedFlags } from './simulated-flags.ts'
 import { addStrictFlags, type StrictFlag } from './strict-flags.ts'
 
-export interface RunFlags extends FolderFlag, MinimiseFlags, RealTimeFlag, SimulatedFlags, StrictFlag {
+export interface RunFlags extends FolderFlag, MinimiseFlags, PassEnvFlag, RealTimeFlag, SimulatedFlags, StrictFlag {
   readonly tag: readonly string[]
   readonly shard?: CiSlice
   readonly jobs: number
@@ -121,6 +121,7 @@ export function addRunFlags(command: Command): void {
     .option('--check', 'look for errors in the lab files, without running them')
     .option('--update', 'replace the expected answers in the lab files with the actual answers')
     .option('--list', 'list the labs without running them')
+  addPassEnvFlag(command)
   addStrictFlags(command)
   addMinimiseFlags(command)
   addRealTimeFlag(command)

@@ -1,8 +1,10 @@
 /** A mode's settings on the command line: `--set NAME=VALUE` always, and `--NAME VALUE` unless the command has that flag. */
+
 import { existsSync } from 'node:fs'
 import { type Command, InvalidArgumentError, type Option } from 'commander'
 import type { SettingChange } from '../../lab/language/command-ast.ts'
-import { checkSetting, type Setting } from '../../lab/language/setting-parser.ts'
+import { addsUp, checkSetting, type Setting } from '../../lab/language/setting-parser.ts'
+import { uniteNames } from '../../protocol/program-environment.ts'
 import { setFlag } from '../../util/io/command-hint.ts'
 import { unknownWordMessage } from '../spelling-suggestions.ts'
 
@@ -89,7 +91,7 @@ export class SettingFlags {
     const option = this.#command.createOption(syntax, help).argParser(parse)
     this.#command.addOption(option).on(`option:${option.name()}`, (text: string) => {
       const { name, value } = parse(text)
-      this.#given.set(name, value)
+      this.#given.set(name, addsUp(this.settings, name) ? uniteNames(this.#given.get(name), value) : value)
     })
   }
 

@@ -6,8 +6,9 @@ import { NEMESIS_FAULTS, type NemesisFault } from '../../lab/maelstrom/test-opti
 import { LATENCY_DISTRIBUTIONS, TOPOLOGIES, WORKLOAD_NAMES } from '../../modes/maelstrom/settings.ts'
 import { MAX_SETTING_VALUE } from '../../protocol/setting-parsers.ts'
 import { integerParser, parseNodeCount, parseRepeatCount, parseSeedFlag } from '../flags/number-parsers.ts'
+import { addPassEnvFlag, type PassEnvFlag } from '../flags/shared-flags.ts'
 
-export interface MaelstromFlags {
+export interface MaelstromFlags extends PassEnvFlag {
   readonly bin?: string
   readonly run?: string
   readonly workload: string
@@ -139,6 +140,7 @@ export function addMaelstromTestFlags(command: Command): Command {
       10,
     )
     .addHelpText('after', HELP)
+  addPassEnvFlag(command)
   const unused = ['--username <name>', '--password <text>', '--ssh-private-key <file>', '--strict-host-key-checking', '--no-ssh']
   for (const flags of [...unused, '--leave-db-running']) command.addOption(new Option(flags).hideHelp())
   return command

@@ -26,7 +26,7 @@ export interface TestPlan {
 const MAX_CONCURRENCY = 1_000
 
 /** The flags that a challenge leaves to the user. Any other changes what the challenge tests. */
-const FREE_FLAGS = /^(bin|run|challenge|seed|strict|initTimeout|testCount|topology|log[A-Z]\w+|loggingJson)$/
+const FREE_FLAGS = /^(bin|run|challenge|seed|strict|initTimeout|passEnv|testCount|topology|log[A-Z]\w+|loggingJson)$/
 
 /** Throws UsageError if the options do not fit together. `command` has parsed the user's words. */
 export function planTest(command: Command): TestPlan {
@@ -77,6 +77,7 @@ function optionsOf(flags: MaelstromFlags, args: readonly string[], seed: number)
     seed,
     strict: flags.strict ?? true,
     initTimeoutS: flags.initTimeout,
+    ...(flags.passEnv !== undefined && { passEnv: flags.passEnv }),
     challenge: flags.challenge ?? null,
     limits: null,
   }

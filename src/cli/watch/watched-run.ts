@@ -3,6 +3,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import type { SeededTest } from '../../lab/suites/failed-tests.ts'
+import { PASS_ENV } from '../../protocol/program-environment.ts'
 import { exitOfSuite } from '../../report/exit-codes.ts'
 import type { RunEvent } from '../../report/result.ts'
 import { attempt } from '../../util/attempt.ts'
@@ -49,7 +50,7 @@ function withinScope(runLabs: CliModules['runLabs'], { scope, failures }: RunReq
     const tests = dependenciesOf(await loadTests(request))
     for (const path of tests.flatMap(({ inputs }) => inputs)) noteInputFile(path)
     // What `--shard` and `--bin` mean depends on the whole selection, and `--app` is refused unless some lab can use it.
-    const mayLoseApp = (request.appSettings ?? []).length > 0 && !tests.every(({ runsApp }) => runsApp)
+    const mayLoseApp = (request.appSettings ?? []).some(({ name }) => name !== PASS_ENV) && !tests.every(({ runsApp }) => runsApp)
     const runsAll = scope === 'all' || request.shard !== undefined || request.bin !== undefined || mayLoseApp
     const paths = (runsAll ? tests : affectedTests(tests, scope)).map(({ file }) => file)
     // `--update` rewrites the labs right after the last one has ended, so a change after that event is not the user's.

@@ -1,4 +1,5 @@
 /** The driver of Maelstrom nodes: programs in any language that exchange JSON lines over their standard input and output. */
+
 import { closeSync } from 'node:fs'
 import type { LauncherContext, NodeLauncher } from '../../cluster/node-handle.ts'
 import { createServices } from '../../modes/maelstrom/services/index.ts'
@@ -8,6 +9,7 @@ import { type NodePipes, openNodePipes } from '../../network/stdio/node-pipes.ts
 import { MAX_QUEUED_BYTES, type Message, type Port, Router } from '../../network/stdio/router.ts'
 import { assert } from '../../protocol/assert.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
+import { passedNames } from '../../protocol/program-environment.ts'
 import type { JsonObject } from '../../util/exact-json.ts'
 import { isObject, type Json, parseExact, stringifyExact } from '../../util/exact-json.ts'
 import type { ConnectionOptions, ProbeConnection } from '../../workload/client-connection.ts'
@@ -96,6 +98,7 @@ export class MaelstromDriver implements Driver {
           onExit,
           pipes: this.#preparedPipes.get(node.id) ?? pick(openNodePipes(runDir, 1), 0),
           program: this.#program,
+          passEnv: passedNames(this.#options.settings),
           router: this.network,
           problems: this.problems,
           clients: this.#connections.clients,

@@ -10,6 +10,7 @@ import type { NodePipes } from '../../network/stdio/node-pipes.ts'
 import type { Port } from '../../network/stdio/router.ts'
 import { PROBE } from '../../protocol/endpoint-ids.ts'
 import type { ProcessQuery } from '../../protocol/machine.ts'
+import { programEnvironment } from '../../protocol/program-environment.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { type JsonObject, stringifyExact } from '../../util/exact-json.ts'
 import { EnvironmentFailure, NodeDidNotStart } from '../../util/io/environment-errors.ts'
@@ -24,6 +25,8 @@ export interface NodeProcessOptions extends StreamContext, Pick<LauncherContext,
   readonly node: NodeSpec
   readonly port: Port
   readonly program: NodeProgram
+  /** The user's variables that the node gets. */
+  readonly passEnv: readonly string[]
   readonly pipes: Promise<NodePipes>
   readonly clients: RpcClientFactory
   onExit(exit: NodeExit): void
@@ -117,7 +120,7 @@ export class MaelstromNodeProcess extends SupervisedProcess implements NodeHandl
   }
 
   async #spawn(pipes: NodePipes): Promise<void> {
-    const { node, port, program, prefix, start, watchdog } = this.#options
+    const { node, port, program, passEnv, prefix, start, watchdog } = this.#options
     if (this.isKilled) {
       for (const descriptor of [...pipes.lab, ...pipes.node]) closeSync(descriptor)
       throw new NodeDidNotStart(port.name, KILLED.why)
@@ -128,7 +131,7 @@ export class MaelstromNodeProcess extends SupervisedProcess implements NodeHandl
       detached: true,
       cwd: program.cwd,
       stdio: pipes.node,
-      env: { ...process.env, ...(node.dataDir !== null && { SPLITBRAIN_DATA_DIR: resolve(node.dataDir) }) },
+      env: programEnvironment(process.env, passEnv, { SPLITBRAIN_DATA_DIR: node.dataDir === null ? undefined : resolve(node.dataDir) }),
     })
     for (const descriptor of pipes.node) closeSync(descriptor)
     const { pid } = child

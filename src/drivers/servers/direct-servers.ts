@@ -1,10 +1,12 @@
 /** Runs a system's servers without a relay and a supervisor. Everyone dials their real addresses, so no fault can reach them. */
+
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import type { LauncherContext } from '../../cluster/node-handle.ts'
 import type { NodeExit } from '../../cluster/process/supervised-process.ts'
 import type { RunAddresses } from '../../network/tcp/run-addresses.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
+import { passedNames } from '../../protocol/program-environment.ts'
 import { DataFolders, unprivilegedUser } from './data-folders.ts'
 import type { Host, HostResources } from './host.ts'
 import { ProgramRunner } from './process/program-runner.ts'
@@ -54,7 +56,7 @@ export class DirectServers {
       isLinked: () => true,
       shortConnections: { addToolRun: () => ignore },
     }
-    const runner = new ProgramRunner({ start, prefix, watchdog, runDir, folders, cleaner, relay })
+    const runner = new ProgramRunner({ start, prefix, watchdog, runDir, folders, cleaner, relay, passEnv: passedNames(host.settings) })
     const supervisor = { watchdog, emit: ignore, restart: () => Promise.reject(new Error('these servers cannot be restarted')) }
     host.connect({ relay, ports, supervisor, folders, runner, runDir, nowNs: () => 0 })
   }

@@ -12,6 +12,7 @@ import { TcpRelay } from '../../network/tcp/tcp-relay.ts'
 import { isNode } from '../../protocol/endpoint-ids.ts'
 import { FATAL_LINE_EVENT } from '../../protocol/fatal-line.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
+import { passedNames } from '../../protocol/program-environment.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { EnvironmentFailure, NodeDidNotStart, systemReasonOf } from '../../util/io/environment-errors.ts'
 import { requireLinuxForServers } from '../../util/io/macos.ts'
@@ -253,7 +254,7 @@ export class ServerDriver implements Driver {
   createLauncher(context: LauncherContext): NodeLauncher<ServerProcess> {
     const { runDir, clock } = this.#options
     const [host, system, relay, folders] = [this.#host, this.#system, this.network, this.#folders]
-    const runner = new ProgramRunner({ ...context, runDir, folders, cleaner: this.#cleaner, relay })
+    const runner = new ProgramRunner({ ...context, runDir, folders, cleaner: this.#cleaner, relay, passEnv: passedNames(host.settings) })
     host.connect({
       relay,
       ports: this.#ports,

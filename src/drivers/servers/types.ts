@@ -47,6 +47,8 @@ export interface Command {
   readonly argv: readonly string[]
   /** Added to the environment. Other users cannot read it, unlike `argv`, so a password belongs here or in a file. */
   readonly env?: Readonly<Record<string, string>>
+  /** The user's variables that this command gets, beside those of the run. */
+  readonly passEnv?: readonly string[] | undefined
   /** The working directory. Default: the member's folder. */
   readonly cwd?: string
 }

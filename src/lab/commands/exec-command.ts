@@ -1,4 +1,5 @@
 /** Executes `exec`: runs a shell line as a client of real servers, and answers with its output. */
+import { spelledNames } from '../../protocol/program-environment.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { describeExit } from '../../util/io/exit-status.ts'
 import { LinkedAbortSignal } from '../../util/io/linked-abort-signal.ts'
@@ -32,6 +33,7 @@ export async function executeExec({ services }: LabPort, scope: CommandScope, co
       client,
       cwd: run.options.labDir ?? process.cwd(),
       variables: Object.fromEntries([...session.variables].map(([name, held]) => [name, [held].flat().join(' ')])),
+      passEnv: spelledNames(command.script),
       signal: stop.signal,
     })
     const output = run.events.redact(exit.output).replaceAll('\r\n', '\n').trimEnd()

@@ -5,6 +5,7 @@ import { isAppSetting, NEEDS_REAL_SERVERS } from '../../protocol/application/app
 import { initialNodeIds } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { Mode, SettingSpec } from '../../protocol/mode.ts'
+import { hasOnlyNames, PASS_ENV_USAGE, uniteNames } from '../../protocol/program-environment.ts'
 import { MAX_SETTING_VALUE } from '../../protocol/setting-parsers.ts'
 import { specialiseMode } from '../../protocol/specialise-mode.ts'
 import { MAX_SEED, MIN_SEED } from '../../util/seed-range.ts'
@@ -123,9 +124,14 @@ export function completeSettings(
     for (const [name, value] of Object.entries(preset === undefined ? {} : (mode.presets[preset] ?? {}))) {
       values[name] = readSetting(settings, name, value, 1, 1).value
     }
-    for (const { name, value } of changes) values[name] = value
+    for (const { name, value } of changes) values[name] = addsUp(settings, name) ? uniteNames(values[name], value) : value
     return values
   })
+}
+
+/** Whether a further value of the setting adds to the earlier ones. */
+export function addsUp(settings: readonly Setting[], name: string): boolean {
+  return settings.some((setting) => setting.name === name && setting.kind === 'names')
 }
 
 /** Returns the names of the settings that the last preset among `given` stands for. */
@@ -213,6 +219,8 @@ function normalise(setting: Setting, value: string, column: number): string {
         reject(`${setting.name} must be ${joinWithOr([...words, wanted])}, not "${value}"`, column)
       return value
     }
+    case 'names':
+      return hasOnlyNames(value) ? uniteNames(value) : reject(PASS_ENV_USAGE, column)
     case 'text':
       return value.trim()
     case 'size':

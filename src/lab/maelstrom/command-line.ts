@@ -3,7 +3,7 @@ import { shellQuote } from '../../util/io/command-hint.ts'
 import type { TestOptions } from './test-options.ts'
 
 /** The flags that a challenge leaves to the user. */
-const CHALLENGE_FLAGS: readonly string[] = ['bin', 'topology', 'challenge', 'init-timeout', 'seed']
+const CHALLENGE_FLAGS: readonly string[] = ['bin', 'topology', 'challenge', 'init-timeout', 'pass-env', 'seed']
 
 export function commandLineOf(test: TestOptions): string {
   const { nodes, workload, args } = test
@@ -27,6 +27,7 @@ export function commandLineOf(test: TestOptions): string {
     'max-writes-per-key': usesKeys && test.maxWritesPerKey,
     challenge: test.challenge ?? false,
     'init-timeout': test.initTimeoutS,
+    'pass-env': test.passEnv?.join(',') ?? false,
     seed: test.seed,
   }
   // A challenge sets its own flags, which differ between its runs. It is judged only if the command leaves them out.

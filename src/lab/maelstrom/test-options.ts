@@ -34,6 +34,8 @@ export interface TestOptions extends WorkloadOptions {
   /** If false, the verdict is Maelstrom's own. */
   readonly strict: boolean
   readonly initTimeoutS: number
+  /** The names of the user's variables that the nodes get. */
+  readonly passEnv?: readonly string[]
   /** The step of Gossip Glomers that this run belongs to, such as `3d`. */
   readonly challenge: string | null
   /** The flags with which the user overrode the challenge's own, such as `--rate`. Absent in runs of older versions. */

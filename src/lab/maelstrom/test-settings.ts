@@ -29,6 +29,7 @@ export function runOptionsOfTest(test: TestOptions): Omit<RunOptions, 'baseDir'>
     'max-writes-per-key': test.maxWritesPerKey,
     'consistency-models': test.consistencyModels.join(','),
     strict: test.strict ? 'on' : 'off',
+    ...(test.passEnv !== undefined && { 'pass-env': test.passEnv.join(',') }),
     'init-timeout': `${Math.round(test.initTimeoutS * 1000)}ms`,
   }
   const given = Object.entries(settings).map(([name, value]) => ({ name, value: String(value) }))

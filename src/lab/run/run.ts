@@ -21,6 +21,7 @@ import type { EndpointId, ProcessQuery } from '../../protocol/machine.ts'
 import { JOURNAL_EVENT } from '../../protocol/machine.ts'
 import type { ClusterSummary, EventOrigin, Mode, NodeView, RunObserver, Settings } from '../../protocol/mode.ts'
 import { findModeCommand, isOwnOperation } from '../../protocol/mode-commands.ts'
+import { NOT_INHERITED } from '../../protocol/program-environment.ts'
 import { type Random, seededRandom } from '../../protocol/random.ts'
 import { CleanupStack } from '../../util/cleanup-stack.ts'
 import { EnvironmentFailure, NodeDidNotStart } from '../../util/io/environment-errors.ts'
@@ -165,6 +166,7 @@ export class Run implements RunPort {
       await run.#open(signal)
     } catch (error) {
       await run.close()
+      if (error instanceof NodeDidNotStart && isUsersProgram(options.mode, error.node)) error.message += `\n${NOT_INHERITED}`
       // Remove the folder of a failed resume, which would otherwise become the latest run.
       if (goesOnFrom === undefined) throw error
       removeRunFolder(run.folder.path)
@@ -565,4 +567,9 @@ function newRun(make: () => Run, data: DataCopy | null): Run {
     data?.discard()
     throw error
   }
+}
+
+/** A built-in mode gives its own servers all the variables that they need. */
+function isUsersProgram({ driver }: RunOptions['mode'], id: EndpointId): boolean {
+  return driver === 'service' || driver === 'maelstrom' || (driver !== undefined && isAppCopy(id))
 }

@@ -6,6 +6,7 @@ import { checkCatalog } from '../../checkers/catalog.ts'
 import { findMode, modes } from '../../modes/core-modes.ts'
 import { hasApp } from '../../protocol/application/app-spec.ts'
 import type { Mode } from '../../protocol/mode.ts'
+import { PASS_ENV } from '../../protocol/program-environment.ts'
 import { locatedMessage } from '../../report/formats/scope-phrases.ts'
 import type { LabWarning } from '../../report/warning.ts'
 import { SAVE_AS_UTF8, TextDecodingError } from '../../util/io/text-decoding.ts'
@@ -78,7 +79,7 @@ export async function loadLabs(selection: LabSelection): Promise<readonly LabSou
     (labs.length === 0 && filterFlagsOf(selection).length > 0) ||
     labs.some(({ lab }) => lab.runs.some(({ settings }) => 'app-dir' in settings && hasApp(settings)))
       ? []
-      : (selection.appSettings ?? [])
+      : (selection.appSettings ?? []).filter(({ name }) => name !== PASS_ENV)
   if (unused !== undefined)
     throw new UsageError(
       `no lab here can use --${unused.name}: this option works only together with --app, in a mode with real servers such as etcd`,

@@ -1,6 +1,8 @@
 /** The settings of maelstrom mode and their parsed form. Names and defaults follow the options of `maelstrom test`. */
+
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { SettingSpec, Settings } from '../../protocol/mode.ts'
+import { PASS_ENV_SETTING } from '../../protocol/program-environment.ts'
 import { parseDuration } from '../../util/units.ts'
 import { settingsReader } from '../shared/settings-reader.ts'
 import { workloads } from './workloads/index.ts'
@@ -97,6 +99,7 @@ const SPECS: readonly Omit<SettingSpec, 'live'>[] = [
     help: 'how long the check gives the nodes to agree after the last operation or fault',
   },
   { name: 'init-timeout', kind: 'duration', defaultValue: '10s', help: 'how long a node may take to answer init' },
+  PASS_ENV_SETTING,
 ]
 
 export const settings: readonly SettingSpec[] = SPECS.map((spec) => ({ ...spec, live: false }))

@@ -4,6 +4,7 @@ import { FATAL_LINE_EVENT } from '../../protocol/fatal-line.ts'
 import { DEFAULT_LEADER_LABELS } from '../../protocol/leader-labels.ts'
 import type { GlossaryEntry, LeaderLabels, Mode, ModeBanner, SettingSpec, Settings } from '../../protocol/mode.ts'
 import type { ChaosProfile } from '../../protocol/mode-chaos.ts'
+import { PASS_ENV_SETTING, uniteNames } from '../../protocol/program-environment.ts'
 import { OUT_OF_SERVICE_SETTING, RECOVERY_TIME_SETTING } from '../../protocol/recovery-time.ts'
 import { FIXED_MEMBERS } from '../shared/fixed-members.ts'
 import { drawStderrView } from '../shared/stderr-view.ts'
@@ -42,6 +43,8 @@ export interface ServerModeSpec extends Overrides {
   readonly subjects?: Mode['subjects']
   /** Returns what `chaos` must know of this system. Each member replaces the default. */
   chaos?(settings: Settings): ChaosProfile
+  /** The default of the setting `pass-env`. */
+  readonly passEnv?: string
   /** The default of the setting `recovery-time`. */
   readonly recoveryTime?: string | undefined
   readonly banner?: Partial<ModeBanner>
@@ -93,6 +96,7 @@ function modeOfServers(spec: Omit<ServerModeSpec, 'app'>): Mode {
     banner,
     glossary = [],
     chaos,
+    passEnv,
     recoveryTime = RECOVERY_TIME_SETTING.defaultValue,
     ...own
   } = spec
@@ -104,6 +108,7 @@ function modeOfServers(spec: Omit<ServerModeSpec, 'app'>): Mode {
       ...settings,
       ...(program === undefined ? [] : [programSetting(program)]),
       KEEP_DATA_SETTING,
+      { ...PASS_ENV_SETTING, defaultValue: uniteNames(passEnv) },
       { ...RECOVERY_TIME_SETTING, defaultValue: recoveryTime },
       OUT_OF_SERVICE_SETTING,
     ],

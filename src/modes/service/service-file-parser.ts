@@ -1,6 +1,7 @@
 /** Parses and validates a service file. docs/reference/service-file.md describes the format. */
 
 import { readApp } from '../../protocol/application/app-yaml.ts'
+import { hasOnlyNames, PASS_ENV, PASS_ENV_USAGE, uniteNames } from '../../protocol/program-environment.ts'
 import { excerpt, type Field, readYaml, spellingHint } from '../../util/yaml-reader.ts'
 import { readChaos, readFailoverTime, readRecoveryTime, readSurvives } from './chaos-reader.ts'
 import { readClientOffer } from './client-operations.ts'
@@ -11,7 +12,7 @@ import { readCommand } from './template-reader.ts'
 import { NAME, NAME_RULE, optionalKeys } from './value-reader.ts'
 
 export const SERVICE_KEYS = [
-  ...['name', ...NODE_KEYS, 'roles', 'client-role', 'settings', 'app', 'version'],
+  ...['name', ...NODE_KEYS, 'roles', 'client-role', 'settings', PASS_ENV, 'app', 'version'],
   ...['client', 'operations', 'check', 'final-reads', 'write', 'read', 'survives', 'failover-time', 'recovery-time', 'chaos', 'fatal'],
 ]
 const MAX_SETTINGS = 8
@@ -19,7 +20,7 @@ const MAX_FATAL_PATTERNS = 32
 /** The settings of every service, and the keys of a lab's front matter. */
 const TAKEN_SETTINGS = [
   ...['mode', 'nodes', 'seed', 'sync', 'preset', 'bug', 'bug-on', 'bin', 'keep-data', 'recovery-time', 'out-of-service', 'app'],
-  ...['title', 'tags', 'limit', 'checks', 'language'],
+  ...['title', 'tags', 'limit', 'checks', 'language', PASS_ENV],
 ]
 
 export interface ServiceNaming {
@@ -46,10 +47,12 @@ export function parseServiceFile(text: string, naming: ServiceNaming): ServiceSp
   const recoveryMs = optional('recovery-time', readRecoveryTime)
   const chaos = optional('chaos', readChaos)
   const fatal = optional('fatal', readFatalPatterns)
+  const passEnv = optional(PASS_ENV, readPassedNames)
   return {
     name: optional('name', (field) => readName(field, naming)) ?? nameFromFile(naming),
     ...nodes,
     settings,
+    ...(passEnv !== null && { passEnv }),
     finalReads: optional('final-reads', (field) => readFinalReads(field, nodes)) ?? 'all',
     ...(version !== null && { version }),
     client,
@@ -63,6 +66,13 @@ export function parseServiceFile(text: string, naming: ServiceNaming): ServiceSp
     ...(fatal !== null && { fatal }),
     ...(fields.has('app') && { app: optional('app', readApp) ?? {} }),
   }
+}
+
+function readPassedNames(field: Field): string {
+  const expected = 'the names of environment variables, such as [API_KEY, LICENCE]'
+  const items = field.isList ? field.list(expected) : [field]
+  for (const item of items) if (!hasOnlyNames(item.text(expected))) item.fail(PASS_ENV_USAGE)
+  return uniteNames(...items.map((item) => item.text(expected)))
 }
 
 function readFatalPatterns(field: Field): string[] {

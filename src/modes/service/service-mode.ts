@@ -3,6 +3,7 @@
 import { fenceOptions, lockQueueCommands } from '../../models/lock-queue-syntax.ts'
 import type { Mode, ModeBanner, ModeCommandSpec, ModeSource, SettingSpec, Settings } from '../../protocol/mode.ts'
 import type { ChaosProfile } from '../../protocol/mode-chaos.ts'
+import { PASS_ENV, uniteNames } from '../../protocol/program-environment.ts'
 import { placeholdersIn } from '../../util/placeholders.ts'
 import { withHttpWorkload } from '../servers/http-mode.ts'
 import { SERVER_OPERATIONS, serverMode } from '../servers/server-mode.ts'
@@ -52,6 +53,7 @@ export function serviceMode(source: ModeSource): Mode {
     driver: 'service',
     program: 'the server, or of the folder with the programs that the service file names',
     settings: ownSettings(spec),
+    passEnv: uniteNames(spec.passEnv, spec.app?.[PASS_ENV]),
     recoveryTime: spec.recoveryMs === undefined ? undefined : `${spec.recoveryMs}ms`,
     ...(!hasOneLeader(spec) && { labels: null }),
     columns: [

@@ -111,6 +111,8 @@ export interface ServiceSpec extends ServiceNodes {
   readonly name: string
   /** The values of each of the service's own settings, the default first. */
   readonly settings?: Readonly<Record<string, readonly string[]>>
+  /** The names of the user's variables that the programs get, with commas between them. */
+  readonly passEnv?: string
   /** The nodes that the final reads ask. Default: all. */
   readonly finalReads?: FinalReadScope['nodes']
   /** Prints the server's version in its first line. */

@@ -1,6 +1,7 @@
 /** Converts the value of `app` in a lab file, a service file or `openLab` to the settings of `app-spec.ts`. */
 
 import { nearestWord } from '../../util/nearest-word.ts'
+import { hasOnlyNames, PASS_ENV, PASS_ENV_USAGE, uniteNames } from '../program-environment.ts'
 import { AppSpecError, appSpecOf } from './app-spec.ts'
 import { isRecord } from './json-path.ts'
 
@@ -12,6 +13,7 @@ const KEYS = [
   'needs',
   'install',
   'env',
+  PASS_ENV,
   'stores',
   'ready',
   'within',
@@ -26,6 +28,7 @@ const KEYS = [
 
 /** Returns the name of the setting that holds a key of `app`. */
 export function appSettingName(key: string): string {
+  if (key === PASS_ENV) return key
   return key === 'start' ? 'app' : `app-${key}`
 }
 
@@ -49,7 +52,14 @@ export function appSettingsOf(description: unknown): Record<string, string> {
   return settings
 }
 
+function namesOf(value: unknown): string {
+  const items = [value].flat()
+  if (items.every((item) => typeof item === 'string') && items.every(hasOnlyNames)) return uniteNames(...items)
+  throw new AppSpecError(PASS_ENV_USAGE, PASS_ENV)
+}
+
 function textOf(key: string, value: unknown): string {
+  if (key === PASS_ENV) return namesOf(value)
   if (typeof value !== 'object') return String(value).trim()
   if (
     !['start', 'login'].includes(key) &&

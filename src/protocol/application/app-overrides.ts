@@ -1,5 +1,7 @@
 /** Applies the `--app…` options of the command line to the application that a file describes. */
+
 import type { Settings } from '../mode.ts'
+import { PASS_ENV, uniteNames } from '../program-environment.ts'
 import { AppSpecError, appSpecOf } from './app-spec.ts'
 import { isRecord, parseJson } from './json-path.ts'
 
@@ -16,7 +18,8 @@ const NONE = 'none'
 export function resolveOverrides(described: Settings, overrides: readonly AppOverride[]): AppOverride[] {
   const values = new Map<string, string>()
   for (const { name, value, isOption = false } of overrides)
-    values.set(name, isOption ? merge(name, values.get(name) ?? described[name] ?? NONE, value) : value)
+    if (name === PASS_ENV) values.set(name, uniteNames(values.get(name), value))
+    else values.set(name, isOption ? merge(name, values.get(name) ?? described[name] ?? NONE, value) : value)
   return [...values].map(([name, value]) => ({ name, value }))
 }
 

@@ -6,6 +6,7 @@
 import { parseDuration, parseOpsRate } from '../../util/units.ts'
 import type { EndpointId } from '../machine.ts'
 import type { HttpRequestTemplate, ReadDescription, SettingSpec, Settings } from '../mode.ts'
+import { VARIABLE_NAME } from '../program-environment.ts'
 import { RequestError } from './answer-statements.ts'
 import { withWatchedJobs } from './background-jobs.ts'
 import { parseRead, parseWrite } from './http-requests.ts'
@@ -70,7 +71,6 @@ export const MAX_APP_COPIES = 9
 const NONE = 'none'
 export const MAX_APP_START_MS = 600_000
 const COMMAND_NAME = /^[A-Za-z][\w-]{0,31}$/
-const VARIABLE_NAME = /^[A-Za-z_]\w*$/
 
 function textSetting(name: string, help: string, defaultValue = NONE): SettingSpec {
   return { name, kind: 'text', defaultValue, live: false, help }

@@ -7,6 +7,7 @@ import { LIKELY_NAME } from '../../util/masking/credential-names.ts'
 import { commandPasswordsIn, schemeCredentialsIn } from '../../util/masking/credential-shapes.ts'
 import { SecretIndex, withMasks } from '../../util/masking/secret-index.ts'
 import type { Mode, Settings } from '../mode.ts'
+import { namedValues, passedNames, spelledNames, type Variables } from '../program-environment.ts'
 import { isCredentialName, loginSecretsOf, secretsIn } from './credential-search.ts'
 import { credentialsInFile, type FileSyntax } from './file-credentials.ts'
 import { isRecord, parseJson, textsIn } from './json-path.ts'
@@ -22,7 +23,7 @@ import {
   withheldVariables,
 } from './withheld-values.ts'
 
-export type Variables = Readonly<Record<string, string | undefined>>
+export type { Variables }
 
 /** Names that say where a credential is or how it is used. They excuse only a harmless value, or a path. */
 const DESCRIBING_NAME = /(?:^|[_-])(?:files?|path|dir|sock|prefix|suffix|mode|type|class|name|header|store|ttl|timeout|length|size|count)$/i
@@ -57,6 +58,7 @@ const CODE_FIELDS = new Set([
   'source',
   'maskedSettings',
 ])
+export const EXEC_COMMAND = /\bexec\s/
 /** The commands that hand text to a program. */
 const PROGRAM_COMMAND = /\b(?:exec|reset) /
 
@@ -75,10 +77,12 @@ export class Credentials {
   /** Matches a text that ends in a credential's name, in a user's name before a password, or in `${NAME:-`. */
   readonly #label: RegExp
   readonly #isEnabled: boolean
+  readonly #own: Variables
 
   /** `run` is absent for a text that belongs to no run. A mode of our own starts no program that could use a credential. */
   constructor(inherited: Variables, run?: { readonly mode: Mode; readonly settings: Settings }) {
     this.#isEnabled = run === undefined || run.mode.driver !== undefined
+    this.#own = inherited
     this.#names = (inherited.SPLITBRAIN_SECRETS ?? '').toLowerCase().match(/[\w.-]+/g) ?? []
     const names = [LIKELY_NAME, ...this.#names].join('|')
     const afterUser = String.raw`(?:://|-u |--user )[^\s:/]{0,80}:$|\bauth [^\s]{1,80} $`
@@ -88,6 +92,7 @@ export class Credentials {
     this.#search('env', Object.fromEntries(Object.entries(inherited).filter(([name, value = '']) => this.#isSearched(name, value))))
     if (run === undefined) return
     const { mode, settings } = run
+    this.#addNamed(passedNames(settings))
     this.#add(loginSecretsOf(settings))
     for (const [name, text] of Object.entries(settings)) if (name.startsWith('app')) this.#addFromSetting(name, text)
     if (mode.driver !== 'service') return
@@ -125,6 +130,7 @@ export class Credentials {
   /** Any command may get a mask, as `act n1 test` does from the password `test`, and a replay needs its real text. */
   addFromCommand(text: string): void {
     if (PROGRAM_COMMAND.test(text)) this.addFrom(text)
+    if (this.#isEnabled && EXEC_COMMAND.test(text)) this.#addNamed(spelledNames(text))
     const shown = this.mask(text)
     if (shown !== text) this.maskedCommands.set(shown, text)
   }
@@ -151,6 +157,11 @@ export class Credentials {
   maskedAmong(settings: Settings): Settings {
     const shown = this.mask(settings)
     return Object.fromEntries(Object.entries(settings).filter(([name, value]) => shown[name] !== value))
+  }
+
+  /** Adds the exact value of each variable that the user has named for a program. */
+  #addNamed(names: readonly string[]): void {
+    for (const value of namedValues(this.#own, names)) this.index.add(value)
   }
 
   #addFromSetting(name: string, text: string): void {

@@ -177,6 +177,7 @@ export function drawUnusualValue(spec: SettingSpec, random: Random): string {
     case 'groups':
     case 'counts':
     case 'durations':
+    case 'names':
     case 'number':
     case 'text':
       return spec.defaultValue

@@ -1,10 +1,12 @@
 /** Runs one plain server of a store that the application needs beside the servers under test, such as the Redis of a PostgreSQL lab. */
+
 import { join } from 'node:path'
 import type { LauncherContext } from '../../../cluster/node-handle.ts'
 import { keepsData } from '../../../modes/servers/settings.ts'
 import { RunAddresses } from '../../../network/tcp/run-addresses.ts'
 import { appSpecOf } from '../../../protocol/application/app-spec.ts'
 import { otherStoresOf, STORE_VARIABLES, type Store } from '../../../protocol/application/stores.ts'
+import { PASS_ENV, uniteNames } from '../../../protocol/program-environment.ts'
 import { messageOf } from '../../../util/error-message.ts'
 import { EnvironmentFailure, NodeDidNotStart } from '../../../util/io/environment-errors.ts'
 import { printableOutput } from '../../../util/io/program-output.ts'
@@ -27,9 +29,10 @@ class StoreHost extends Host {
 export function describeOtherStores(run: Host): Promise<OtherStore[]> {
   const spec = appSpecOf(run.settings)
   const describe = async (name: Store): Promise<OtherStore> => {
-    // Without a topology the host has one node and no helpers, and without settings the system takes its defaults.
+    // Without a topology the host has one node and no helpers, and without settings of its own the system takes its defaults.
     const { topology: _, ...mode } = run.mode
-    const host = new StoreHost({ mode, nodes: 1, settings: {}, runId: run.runId }, run.password)
+    const settings = { [PASS_ENV]: uniteNames(run.settings[PASS_ENV]) }
+    const host = new StoreHost({ mode, nodes: 1, settings, runId: run.runId }, run.password)
     const createSystem = await SERVER_SYSTEMS[name]()
     return new OtherStore(name, run, host, await createSystem(host))
   }

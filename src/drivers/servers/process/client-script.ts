@@ -11,13 +11,13 @@ const MIN_DROPPED_CHARACTERS = 64
 export async function runClientScript(
   runner: ProgramRunner,
   relay: Pick<TcpRelay, 'addClientProcess'>,
-  { script, client, cwd, variables, signal, onStdout }: ScriptRequest,
+  { script, client, cwd, variables, passEnv, signal, onStdout }: ScriptRequest,
   environment: Readonly<Record<string, string>>,
 ): Promise<ScriptExit> {
   const env = { ...variables, ...withClientWrappers(environment, runner.wrapperFolder) }
   // One pipe for both streams keeps their lines in the order in which they were written.
   const line = onStdout === undefined ? `exec 2>&1; ${script}` : script
-  const command = { argv: ['/bin/sh', '-c', line, 'sh'], cwd, env }
+  const command = { argv: ['/bin/sh', '-c', line, 'sh'], cwd, env, passEnv }
   const program = await runner.start(client, command, { isClient: true, ...(onStdout && { onStdout }), isWanted: () => !signal.aborted })
   const forget = relay.addClientProcess(client, program.pid)
   const kill = (): void => void program.tree.kill()

@@ -6,6 +6,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 import type { LauncherContext } from '../../../cluster/node-handle.ts'
 import type { TcpRelay } from '../../../network/tcp/tcp-relay.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
+import { programEnvironment } from '../../../protocol/program-environment.ts'
 import { messageOf } from '../../../util/error-message.ts'
 import { BoundedLog } from '../../../util/io/bounded-log.ts'
 import { EnvironmentFailure } from '../../../util/io/environment-errors.ts'
@@ -51,6 +52,8 @@ export interface StartOptions {
 
 export interface ProgramRunnerOptions extends Pick<LauncherContext, 'start' | 'prefix' | 'watchdog'> {
   readonly runDir: string
+  /** The user's variables that every program gets. */
+  readonly passEnv: readonly string[]
   readonly folders: DataFolders
   readonly cleaner: RunCleaner
   /** Is told which program's connections count as a member's or client's, and when tools run. */
@@ -70,8 +73,6 @@ const DRAIN_TIMEOUT_MS = 500
 export const MAX_OUTPUT_CHARACTERS = 65_536
 const MAX_QUOTED_LINES = 12
 const MAX_QUOTED_LINE_CHARACTERS = 400
-/** Variables through which etcd and PostgreSQL's tools would pick up the user's own servers and configuration. */
-const FOREIGN_CONFIGURATION = /^(ETCD_|PG[A-Z])/
 
 export class ProgramRunner {
   readonly #options: ProgramRunnerOptions
@@ -88,7 +89,7 @@ export class ProgramRunner {
     this.#options = options
     this.#runTag = options.cleaner.nextTag()
     const [program = '', ...args] = tagPrefix(this.#runTag)
-    const trial = options.start([program, ...args, 'true'], { stdio: 'ignore', env: process.env })
+    const trial = options.start([program, ...args, 'true'], { stdio: 'ignore', env: programEnvironment(process.env, []) })
     this.#canTag = trial.then(({ exitCode }) => exitCode === 0)
   }
 
@@ -130,8 +131,8 @@ export class ProgramRunner {
     if (this.#isClosed || !isWanted()) throw new Error('its start was cancelled')
     const user = isClient || isApplication ? null : folders.user
     const cwd = command.cwd ?? folders.dirOf(id)
-    const inherited = Object.entries(process.env).filter(([name]) => !FOREIGN_CONFIGURATION.test(name))
-    const env = { ...Object.fromEntries(inherited), ...(user !== null && { HOME: folders.dirOf(id) }), ...command.env }
+    const named = [...this.#options.passEnv, ...(command.passEnv ?? [])]
+    const env = programEnvironment(process.env, named, { ...(user !== null && { HOME: folders.dirOf(id) }), ...command.env })
     const [name = '', ...args] = command.argv
     const [first = '', ...rest] = [
       ...withProgramPath(prefix),

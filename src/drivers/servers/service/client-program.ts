@@ -1,8 +1,10 @@
 /** Runs one process of a user's client program, which answers each JSON request on standard input with one line on standard output. */
+
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import type { LauncherContext } from '../../../cluster/node-handle.ts'
 import type { EndpointId, Operation } from '../../../protocol/machine.ts'
+import { NOT_INHERITED, programEnvironment } from '../../../protocol/program-environment.ts'
 import { LineSplitter } from '../../../util/io/line-splitter.ts'
 import { excerpt } from '../../../util/yaml-reader.ts'
 import type { Command, Outcome } from '../types.ts'
@@ -39,6 +41,7 @@ export class ClientProgram {
   readonly #lines = new LineSplitter({ maxLength: MAX_ANSWER_BYTES })
   #pending: (ExpectedAnswer & { resolve(outcome: Outcome): void }) | null = null
   #stderrTail = ''
+  #hasAnswered = false
   #hasExited = false
   #isStopped = false
   /** Masks before it cuts, since the masker may not recognise a part of a secret. */
@@ -46,9 +49,9 @@ export class ClientProgram {
 
   constructor(options: ClientProgramOptions) {
     this.#options = options
-    const { argv, env, cwd } = options.command
+    const { argv, env, cwd, passEnv = [] } = options.command
     // The program gets its own process group, so that stopping it also ends what a wrapper script has started.
-    const child = spawn(argv[0] ?? '', argv.slice(1), { cwd, env: { ...process.env, ...env }, detached: true })
+    const child = spawn(argv[0] ?? '', argv.slice(1), { cwd, env: programEnvironment(process.env, passEnv, env), detached: true })
     this.#child = child
     this.started = once(child, 'spawn')
     child.on('error', (error) => this.#fail(`cannot be started: ${error.message}`))
@@ -64,7 +67,8 @@ export class ClientProgram {
     })
     child.on('exit', (code, signal) => {
       this.#hasExited = true
-      const report = (): void => this.#fail(`ended with ${signal ?? `exit code ${code}`}${this.#errorLine()}`)
+      const advice = (): string => (this.#hasAnswered ? '' : `. ${NOT_INHERITED}`)
+      const report = (): void => this.#fail(`ended with ${signal ?? `exit code ${code}`}${this.#errorLine()}`, advice())
       child.on('close', report)
       setTimeout(report, DRAIN_MS).unref()
     })
@@ -132,6 +136,7 @@ export class ClientProgram {
         : parseAnswer(line, pending, this.#quote)
     if (typeof answer === 'string') this.#fail(answer)
     else {
+      this.#hasAnswered = true
       this.#pending = null
       pending?.resolve(answer)
     }
@@ -141,10 +146,10 @@ export class ClientProgram {
     this.#fail('printed a line of more than 1 MiB')
   }
 
-  #fail(phrase: string): void {
+  #fail(phrase: string, advice = ''): void {
     if (this.#isStopped) return
     this.stop(`the client program ${phrase}`)
-    this.#options.onProblem(`the client program ${phrase}`)
+    this.#options.onProblem(`the client program ${phrase}${advice}`)
   }
 
   /** Returns the line of standard error that most likely explains a crash: the last that names an error, or else the last. */

@@ -15,6 +15,7 @@ import { JOINED_LEADERS } from '../../../modes/service/service-view.ts'
 import { assert } from '../../../protocol/assert.ts'
 import { isUserClient } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
+import { passedNames } from '../../../protocol/program-environment.ts'
 import { placeholdersIn } from '../../../util/placeholders.ts'
 import { switchover } from '../switchover.ts'
 import type { ClientContext, Command, MemberStatus, Outcome, ServerHost, ServerSystem, Session } from '../types.ts'
@@ -64,7 +65,8 @@ export function createServiceSystem(host: ServerHost): ServerSystem {
     const dir = join(host.runDir, 'clients', client.id)
     if (uses(template, 'dir')) await mkdir(dir, { recursive: true })
     const addresses = await Promise.all(listed.map((id) => addressFor(client, id)))
-    const command = templates.clientCommand(template, { dir: resolve(dir), addresses: addresses.join(',') })
+    const own = { dir: resolve(dir), addresses: addresses.join(',') }
+    const command = { ...templates.clientCommand(template, own), passEnv: passedNames(host.settings) }
     clientCommands.set(client.id, { ...command, argv: [...(await host.clientPrefix()), ...command.argv] })
     clients ??= new ClientPool({
       commandOf: (id) => clientCommands.get(id) ?? command,

@@ -12,7 +12,15 @@ import { durationLimitError, parseDuration } from '../../../util/units.ts'
 import type { SettingChange } from '../command-ast.ts'
 import type { ProtocolLookup } from '../parse-context.ts'
 import { reject, tryParse } from '../parser/parse-errors.ts'
-import { allSettings, checkSetting, completeSettings, findSettingsConflict, presetSettingNames, requireMode } from '../setting-parser.ts'
+import {
+  addsUp,
+  allSettings,
+  checkSetting,
+  completeSettings,
+  findSettingsConflict,
+  presetSettingNames,
+  requireMode,
+} from '../setting-parser.ts'
 import { nearestWord } from '../spelling-suggestions.ts'
 import { normalizeFrontMatter } from './front-matter-normalizer.ts'
 import { type Configuration, MATRIX_EXAMPLE, parseMatrix } from './matrix.ts'
@@ -327,7 +335,8 @@ function runOf(
   const settings = allSettings(mode, modes).filter(({ name }) => name !== 'mode')
   let given: SettingChange[] = []
   const addSetting = (entry: Entry): void => {
-    if (entry.key !== 'app' || mode.driver === undefined) addValue(entry, scalarText(entry.node))
+    if (addsUp(settings, entry.key) && isSeq(entry.node)) for (const item of entry.node.items) addValue(entry, scalarText(item as Node))
+    else if (entry.key !== 'app' || mode.driver === undefined) addValue(entry, scalarText(entry.node))
     else for (const { value, ...place } of appEntries(entry, lineAt, report)) addValue(place, value)
   }
   const addValue = (entry: Pick<Entry, 'key' | 'line'>, value: string | null): void => {

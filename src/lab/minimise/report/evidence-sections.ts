@@ -8,6 +8,7 @@ import { packageVersion } from '../../../package.ts'
 import { APP_SETTINGS } from '../../../protocol/application/app-spec.ts'
 import type { RuleStateRow } from '../../../protocol/display-types.ts'
 import { type FatalLine, fatalLineOf } from '../../../protocol/fatal-line.ts'
+import { PASS_ENV } from '../../../protocol/program-environment.ts'
 import { plural } from '../../../util/plural.ts'
 import { printCommand, withOptions } from '../../language/command-parts.ts'
 import { readLines } from '../recording/recording.ts'
@@ -19,7 +20,7 @@ import { type BugReportInput, type Mask, maskedLines } from './report-text.ts'
 import type { ReportedLab } from './reported-lab.ts'
 
 /** The settings of real servers that say nothing about how the servers behave. */
-const LAB_SETTINGS = ['bin', 'keep-data', ...APP_SETTINGS.map(({ name }) => name)]
+const LAB_SETTINGS = ['bin', 'keep-data', PASS_ENV, ...APP_SETTINGS.map(({ name }) => name)]
 const LABEL_WIDTH = 12
 const LIST_WIDTH = 200
 
