@@ -166,7 +166,7 @@ export class Run implements RunPort {
       await run.#open(signal)
     } catch (error) {
       await run.close()
-      if (error instanceof NodeDidNotStart && isUsersProgram(options.mode, error.node)) error.message += `\n${NOT_INHERITED}`
+      if (error instanceof NodeDidNotStart && options.mode.driver !== undefined) error.message += `\n${NOT_INHERITED}`
       // Remove the folder of a failed resume, which would otherwise become the latest run.
       if (goesOnFrom === undefined) throw error
       removeRunFolder(run.folder.path)
@@ -567,9 +567,4 @@ function newRun(make: () => Run, data: DataCopy | null): Run {
     data?.discard()
     throw error
   }
-}
-
-/** A built-in mode gives its own servers all the variables that they need. */
-function isUsersProgram({ driver }: RunOptions['mode'], id: EndpointId): boolean {
-  return driver === 'service' || driver === 'maelstrom' || (driver !== undefined && isAppCopy(id))
 }
