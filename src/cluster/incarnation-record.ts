@@ -17,7 +17,7 @@ export interface IncarnationRecord {
 const SUFFIX = '.json'
 
 export function saveIncarnationRecord(runDir: string, id: EndpointId, record: IncarnationRecord): void {
-  writeFileAtomically(fileOf(runDir, id), `${JSON.stringify(record)}\n`)
+  writeFileAtomically(fileOf(runDir, id), `${JSON.stringify(record)}\n`, { isTransient: true })
 }
 
 /** Reads a run's incarnation records (older releases wrote none). Throws RangeError, naming the file, for a malformed record. */

@@ -247,7 +247,8 @@ export class Lab implements LabPort {
     const guard = blocksInput === true ? new EndlessWaitGuard(run, command) : null
     const linkedSignal = new LinkedAbortSignal(this.#stopping.signal, signal, guard?.signal)
     try {
-      const work = this.#trackPending(command, this.perform(command, linkedSignal.signal, { author, commandId, line: fileLine }), author)
+      const origin = { author, commandId, line: fileLine, scripted }
+      const work = this.#trackPending(command, this.perform(command, linkedSignal.signal, origin), author)
       const done = await Promise.race([work, linkedSignal.whenAborted.then(() => interrupted(command))])
       const answer: Answer = { ...done, ms: (run.clock.nowNs() - line.startNs) / 1e6 }
       line.endNs = run.clock.nowNs()
@@ -271,7 +272,11 @@ export class Lab implements LabPort {
   }
 
   /** Runs a command's effect. Shared by top-level commands and those nested in `at`, `after` or `every`. */
-  async perform(command: ParsedCommand, signal: AbortSignal, { author, commandId, line }: CommandOrigin): Promise<CommandOutcome> {
+  async perform(
+    command: ParsedCommand,
+    signal: AbortSignal,
+    { author, commandId, line, scripted }: CommandOrigin,
+  ): Promise<CommandOutcome> {
     const { run } = this
     if (run.failure !== null) return refused(`the lab stopped on an error: ${run.failure.message}`)
     // An `expect` may wait, and then says so itself.
@@ -287,7 +292,7 @@ export class Lab implements LabPort {
     if (isSwitchover(run, command) || isRestart || command.effect === 'fault') run.lastFault = command.text
     const kind = changeKindOf(run, command)
     const endChange = kind === null ? null : beginChange(this, kind, command.text, (author === 'chaos' && run.chaos) || command)
-    const work = dispatchCommand(this, { ...this.#scope(signal, author), commandId, line }, command).catch(outcomeOfError)
+    const work = dispatchCommand(this, { ...this.#scope(signal, author), commandId, line, scripted }, command).catch(outcomeOfError)
     if (author === 'person') run.faultWatch.onCommand(command, work)
     if (author === 'person') run.stepOrigin.noteCommand(command, beganNs, work)
     const done = await (isFaultOrRepair(command) ? this.always.duringFault(work) : work).catch((error: unknown) => {

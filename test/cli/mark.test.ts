@@ -120,6 +120,12 @@ it("mark exits with the marker's code, and prints the marks to stdout if the fil
   expect(stderr).toMatch(/^splitbrain: .* cannot be written: .*; the marks follow on standard output\n$/)
 })
 
+it('a table that another program has written meanwhile stays, and the marks go to stdout', async () => {
+  const file = join(mkdtempSync(join(tmpdir(), 'splitbrain-mark-')), 'marks.csv')
+  const { code, stdout } = await cli(['a.md', '--key', 'k', '--csv', file], {}, () => writeFileSync(file, HEAD))
+  expect([code, stdout, readFileSync(file, 'utf8')]).toEqual([3, PEOPLE + CSV, HEAD])
+})
+
 it('an unwritable marks file is detected before marking starts', async () => {
   const { code, asked, stderr } = await cli(['a.md', '--key', 'k', '--csv', tmpdir()])
   expect([code, asked, stderr]).toEqual([3, [], `splitbrain: ${tmpdir()} cannot be written: it is a folder\n`])

@@ -85,7 +85,7 @@ test('a linked signal aborts with any parent, including an already aborted one, 
   expect([pulled.signal.aborted, released.signal.aborted, new LinkedAbortSignal(a.signal).signal.aborted]).toEqual([true, false, true])
 })
 
-test('twenty run folders are kept, failed runs longest, and active runs always', () => {
+test('twenty run folders are kept, failed runs longest, and active runs and other folders always', () => {
   const base = freshFolder()
   const folders = Array.from({ length: 23 }, (_, i) => {
     const folder = makeRunFolder(base, 1, new Date(2026, 0, 1, 0, 0, i))
@@ -99,7 +99,7 @@ test('twenty run folders are kept, failed runs longest, and active runs always',
   mkdirSync(join(base, '.splitbrain', 'runs', '0-not-a-run'))
   utimesSync(join(base, '.splitbrain', 'runs', '0-not-a-run'), 0, 0)
   makeRunFolder(base, 1, new Date(2026, 0, 3))
-  expect(readdirSync(join(base, '.splitbrain', 'runs'))).not.toContain('0-not-a-run')
+  expect(readdirSync(join(base, '.splitbrain', 'runs'))).toContain('0-not-a-run')
 })
 
 test('a block lists its own stalls, and does not give them as the reason for a wrong answer', () => {

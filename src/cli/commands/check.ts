@@ -12,6 +12,7 @@ import { exitWithWarnings } from '../../report/exit-codes.ts'
 import { NO_VERDICT_WHEN_STRICT, warningLine } from '../../report/formats/scope-phrases.ts'
 import { findHistory } from '../../report/history-lookup.ts'
 import { exit } from '../../util/exit-code-table.ts'
+import { writeFileAtomically } from '../../util/io/atomic-write.ts'
 import { isFolder } from '../../util/io/make-folder.ts'
 import { type CliContext, printLine } from '../context.ts'
 import type { StrictFlag } from '../flags/strict-flags.ts'
@@ -56,12 +57,9 @@ export async function checkCommand(
   const code = exitWithWarnings(EXIT_CODES[verdict.verdict], { warnings, strict })
   if (code !== EXIT_CODES[verdict.verdict]) printLine(context.stderr, `? ${NO_VERDICT_WHEN_STRICT}`)
   if (report !== undefined) {
-    const [{ renderHistoryPage }, { writePageFile }] = await Promise.all([
-      import('../../report/page/history-page.ts'),
-      import('../../report/page/atomic-write.ts'),
-    ])
+    const { renderHistoryPage } = await import('../../report/page/history-page.ts')
     const notes = [...(verdict.notes ?? []), ...warnings.map(warningLine)]
-    writePageFile(report, renderHistoryPage(history === '-' ? 'standard input' : history, model, { ...verdict, notes }))
+    writeFileAtomically(report, renderHistoryPage(history === '-' ? 'standard input' : history, model, { ...verdict, notes }))
     printLine(context.stderr, `wrote ${report}`)
   }
   return code

@@ -11,11 +11,9 @@ import { UsageError } from '../../lab/usage-error.ts'
 import { parseEventName } from '../../protocol/logical-timestamps.ts'
 import { needsMachinesMessage } from '../../protocol/machine-mode.ts'
 import { SHIVIZ_REGEX, shivizLog } from '../../report/formats/shiviz.ts'
-import { writePageFile } from '../../report/page/atomic-write.ts'
-import { messageOf } from '../../util/error-message.ts'
 import { exit } from '../../util/exit-code-table.ts'
+import { writeFileAtomically } from '../../util/io/atomic-write.ts'
 import { commandHint } from '../../util/io/command-hint.ts'
-import { EnvironmentFailure } from '../../util/io/environment-errors.ts'
 import { readJsonLines } from '../../util/io/json-lines.ts'
 import { type CliContext, printLine } from '../context.ts'
 
@@ -43,11 +41,7 @@ export async function clocksCommand(
   const all = book.all()
   if (all.length === 0)
     throw new UsageError(`${folder} has no event ids, because an older version of Splitbrain recorded it. Record the run again`)
-  try {
-    writePageFile(shiviz, shivizLog(all))
-  } catch (error) {
-    throw new EnvironmentFailure(`${shiviz} cannot be written: ${messageOf(error)}`, error)
-  }
+  writeFileAtomically(shiviz, shivizLog(all))
   const newest = all.length === MAX_SHIVIZ_EVENTS ? ', the newest' : ''
   printLine(context.stdout, `wrote ${relative('', shiviz)}: ${all.length} events${newest}`)
   printLine(context.stdout, 'Upload it in ShiViz. If you paste it instead, the log parsing regular expression is:')

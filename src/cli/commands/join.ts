@@ -1,6 +1,6 @@
 /** `splitbrain join RESULTS…`: merges the results that several machines produced with `--shard` into one table and one report. */
 
-import { copyFileSync, existsSync, readdirSync, statSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { dirname, join, parse } from 'node:path'
 import { joinMarks } from '../../course/marking/csv/table-merge.ts'
 import { UsageError } from '../../lab/usage-error.ts'
@@ -18,7 +18,6 @@ import { coverageTable, isCovered, joinCoverage } from '../../sim/cli/situation-
 import { escapeControls } from '../../util/control-characters.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { exit } from '../../util/exit-code-table.ts'
-import { EnvironmentFailure } from '../../util/io/environment-errors.ts'
 import { parseJsonObject } from '../../util/io/json-lines.ts'
 import { guardOutputs } from '../../util/io/output-guard.ts'
 import { findSliceGaps, type SliceGaps } from '../../util/missing-ci-slices.ts'
@@ -27,6 +26,7 @@ import { type CliContext, printLine, printLines } from '../context.ts'
 import { pageIn } from '../output/command-files.ts'
 import { readTableText } from '../output/marks-csv-writer.ts'
 import { checkWritable, uniqueFileName, writeOutput } from '../output/output-files.ts'
+import { withTableLock } from '../output/table-lock.ts'
 import { simWarningLines } from './sim-warnings.ts'
 
 export interface JoinFlags {
@@ -39,7 +39,11 @@ interface InputFile {
   readonly text: string
 }
 
-export async function joinCommand(context: CliContext, paths: readonly string[], { report, csv }: JoinFlags): Promise<number> {
+export function joinCommand(context: CliContext, paths: readonly string[], flags: JoinFlags): Promise<number> {
+  return withTableLock(flags.csv, () => joinFiles(context, paths, flags))
+}
+
+async function joinFiles(context: CliContext, paths: readonly string[], { report, csv }: JoinFlags): Promise<number> {
   const files = paths.map(readInput)
   const runs = files.flatMap(({ file, text }) => {
     const run = parseRunResult(text)
@@ -141,14 +145,10 @@ function writePages(context: CliContext, run: RunResult, folders: ReadonlyMap<Su
     names.map((name) => pageIn(report, name)),
     { paths: copies.map(({ source }) => source) },
   )
-  try {
-    writeOutput(join(report, 'result.json'), toJson(joined))
-    writeOutput(join(report, 'junit.xml'), toJunit(withRepositoryPaths(joined, repositoryRoot(context.env))))
-    writeOutput(join(report, 'index.html'), indexPage(joined, pages))
-    for (const { source, name } of copies) copyFileSync(source, join(report, name))
-  } catch (cause) {
-    throw new EnvironmentFailure(`${report} cannot be written: ${messageOf(cause)}`, cause)
-  }
+  writeOutput(join(report, 'result.json'), toJson(joined))
+  writeOutput(join(report, 'junit.xml'), toJunit(withRepositoryPaths(joined, repositoryRoot(context.env))))
+  writeOutput(join(report, 'index.html'), indexPage(joined, pages))
+  for (const { source, name } of copies) writeOutput(join(report, name), readFileSync(source))
 }
 
 /** Returns the page `was` and the pages of its clusters before a `reset`, each with its name in the merged report. */

@@ -22,9 +22,14 @@ import { baseDirOption } from '../flags/shared-flags.ts'
 import { localeCsvSeparator, MarksFile } from '../output/marks-csv-writer.ts'
 import { checkWritable } from '../output/output-files.ts'
 import { ProgressLine } from '../output/progress-line.ts'
+import { withTableLock } from '../output/table-lock.ts'
 import { writeTotals } from '../output/totals-file.ts'
 
-export async function markCommand(baseContext: CliContext, solutions: readonly string[], flags: MarkFlags): Promise<number> {
+export function markCommand(context: CliContext, solutions: readonly string[], flags: MarkFlags): Promise<number> {
+  return withTableLock(flags.blank === undefined ? flags.csv : undefined, () => mark(context, solutions, flags))
+}
+
+async function mark(baseContext: CliContext, solutions: readonly string[], flags: MarkFlags): Promise<number> {
   printLines(
     baseContext.stderr,
     unusedFlagsOf(flags).map((text) => `warning: ${text}`),

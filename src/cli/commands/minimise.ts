@@ -2,7 +2,7 @@
 
 import { existsSync, rmSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join, relative } from 'node:path'
 import { credentialsOfRun } from '../../drivers/run-credentials.ts'
 import { FOLDER_SCHEDULE } from '../../events/saved-steps.ts'
 import { distinctViolations, findingKey } from '../../lab/minimise/findings.ts'
@@ -17,6 +17,7 @@ import { type WrittenReport, writeReport } from '../../lab/minimise/report/write
 import { isActionOfChaos } from '../../lab/minimise/script.ts'
 import type { TriedLab } from '../../lab/minimise/trials.ts'
 import { isLogged, type Violation } from '../../lab/minimise/violation.ts'
+import { recordReport } from '../../lab/run/recording/kept-reports.ts'
 import { baseOfRun, isFindingFolder, makeReplayBase } from '../../lab/run/recording/run-folder.ts'
 import { noteProjectOfShrunkLab, SHRUNK_LAB_FILE } from '../../lab/suites/lab-folder.ts'
 import { UsageError } from '../../lab/usage-error.ts'
@@ -204,11 +205,13 @@ async function saveAndShow(context: CliContext, folder: string, recording: Recor
   const reported = shrunkLab(lab)
   const { script } = reported
   const finding = findingOf(reported)
-  const labFile = join(folder, SHRUNK_LAB_FILE)
   const report = await writeReport(folder, recording, reported, context.env)
   const { labText: text, project } = report
+  const target = dirname(report.file)
+  const labFile = join(target, SHRUNK_LAB_FILE)
   writeOutput(labFile, text)
-  noteProjectOfShrunkLab(folder, project)
+  noteProjectOfShrunkLab(target, project)
+  recordReport(target)
 
   const faults = plural(recording.steps.filter(({ role }) => role === 'fault').length, 'fault')
   const commands = plural(linesOf(script, recording)?.length ?? 0, 'command')
@@ -217,6 +220,7 @@ async function saveAndShow(context: CliContext, folder: string, recording: Recor
     ...reported.trials,
     ['again', commandHint(`splitbrain run ${shellQuote(displayPath(labFile))}`) + reported.flags],
     ['to share', describeReport(report)],
+    ...(relative(folder, target) === '' ? [] : [['kept', `the earlier files in ${displayPath(folder)}, since they may have been edited`]]),
   ]
   const summary = `${plural(recording.operationCount, 'request')} and ${faults} became ${commands} (${effort})`
   const lines = ['', text.trimEnd(), '', summary, ...rows.map(([name = '', value]) => `  ${name.padEnd(11)}${value}`)]

@@ -1,18 +1,17 @@
 /** `splitbrain page [LAB…]`: writes the lab for browsers as one HTML file. */
-import { writeFileSync } from 'node:fs'
-import { dirname, relative, resolve } from 'node:path'
+import { relative, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { checkChallenges, titleWarnings } from '../../browser-lab/pack/challenge-check.ts'
 import { MAX_LAB_BYTES, type PackedLabs, packLabs } from '../../browser-lab/pack/packed-labs.ts'
 import { pageHtml } from '../../browser-lab/pack/page-html.ts'
 import { UsageError } from '../../lab/usage-error.ts'
 import { exit } from '../../util/exit-code-table.ts'
-import { EnvironmentFailure, systemReasonOf } from '../../util/io/environment-errors.ts'
-import { isFolder, makeFolder } from '../../util/io/make-folder.ts'
+import { isFolder } from '../../util/io/make-folder.ts'
 import { guardOutputs } from '../../util/io/output-guard.ts'
 import { outputKinds } from '../../util/io/output-kinds.ts'
 import { plural } from '../../util/plural.ts'
 import { type CliContext, printLine, printLines, withStopSignal } from '../context.ts'
+import { writeOutput } from '../output/output-files.ts'
 
 export async function pageCommand(context: CliContext, paths: readonly string[], out: string, isBlank = false): Promise<number> {
   if (paths.includes('-') || out === '-' || out === '')
@@ -30,12 +29,7 @@ export async function pageCommand(context: CliContext, paths: readonly string[],
   if (isInterrupted) return exit.interrupted
   if (isBlank) printLines(context.stderr, titleWarnings(sources))
   const html = pageHtml(content, [...figures.values()])
-  try {
-    makeFolder(dirname(resolve(out)))
-    writeFileSync(out, html)
-  } catch (error) {
-    throw new EnvironmentFailure(`cannot write ${out}: ${systemReasonOf(error)}. Name another file with --out`, error)
-  }
+  writeOutput(out, html)
   if (leftOut.length > 0) printLine(context.stdout, `left out ${plural(leftOut.length, 'lab')} that cannot run in a browser:`)
   for (const line of leftOutLines(leftOut)) printLine(context.stdout, line)
   printLine(context.stdout, `wrote ${out} (${(Buffer.byteLength(html) / 1e6).toFixed(1)} MB) with ${plural(lessons.length, 'lesson')}`)

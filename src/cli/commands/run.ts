@@ -283,7 +283,7 @@ function writeReports(context: CliContext, run: RunResult, outputs: ReportFormat
     try {
       writeOutputOrPrint(context, file, textOf(run))
     } catch (cause) {
-      printLine(context.stderr, `splitbrain: ${file} cannot be written: ${messageOf(cause)}`)
+      printLine(context.stderr, `splitbrain: ${messageOf(cause)}`)
       code = exit.environment
     }
   }

@@ -1,18 +1,22 @@
 /** Writes students' marks as they arrive, to standard output or a CSV file. An existing file is continued, not replaced. */
 
-import { appendFileSync, readFileSync, statSync } from 'node:fs'
+import { readFileSync, statSync } from 'node:fs'
+import { tableWithHalfRow } from '../../course/marking/csv/half-row.ts'
 import type { MarkingReview } from '../../course/marking/csv/marking-review.ts'
 import { MarksTable } from '../../course/marking/csv/marks-table.ts'
 import { formatForAllPlatforms, formatPlatformTotals, platformGrades } from '../../course/marking/csv/platform-totals.ts'
+import { SEP_LINE } from '../../course/marking/csv/reader.ts'
 import { formatTotalsCsv, type Totals, totalsOf } from '../../course/marking/csv/totals.ts'
 import type { CsvDialect } from '../../course/marking/csv/writer.ts'
 import type { MarkRow } from '../../course/marking/mark-row.ts'
 import type { HandInIdentity, StudentName } from '../../course/marking/marking-types.ts'
 import type { Platform } from '../../course/marking/submissions/platform-names.ts'
 import { UsageError } from '../../lab/usage-error.ts'
+import { attempt } from '../../util/attempt.ts'
 import { type CiSlice, formatCiSlice } from '../../util/ci-slice.ts'
-import { messageOf } from '../../util/error-message.ts'
 import { exit } from '../../util/exit-code-table.ts'
+import { systemReasonOf } from '../../util/io/environment-errors.ts'
+import { isStoredFile } from '../../util/io/output-guard.ts'
 import { decodeText, TextDecodingError, withBom } from '../../util/io/text-decoding.ts'
 import { type CliContext, printLine } from '../context.ts'
 import { writeOutput } from './output-files.ts'
@@ -27,25 +31,29 @@ export class MarksFile {
    * pipe is first closed.
    */
   #isIncremental: boolean
-  /** The expected file contents, used to detect changes by another writer. */
+  /** The table as far as it has been written; empty if the next write must replace all of it. */
   #written = ''
+  /** What the file holds unless another program has changed it; null for a stream, and for a file that does not exist. */
+  #expected: string | null
   #writeError: string | null = null
   #hasChanges = false
+  readonly #addedWorks = new Set<string>()
 
   constructor(context: CliContext, file: string | null, dialect: CsvDialect, shard?: CiSlice) {
     const stats = file === null ? undefined : statSync(file, { throwIfNoEntry: false })
     this.#context = context
     this.#file = file
     this.#isIncremental = file === null || stats === undefined || stats.isFile()
+    this.#expected = storedTextOf(file)
     const existing = file !== null && stats?.isFile() === true ? readTableText(file) : ''
     this.#table = new MarksTable(file ?? '-', existing, dialect)
+    this.#hasChanges = this.#table.hadHalfRow
     if (shard !== undefined && !this.#table.shards.includes(formatCiSlice(shard))) {
       this.#table.shards = [...this.#table.shards, formatCiSlice(shard)]
       this.#hasChanges = true
     }
     // Excel saves "Unicode text" as UTF-16. Appending UTF-8 rows would corrupt such a file, so it is rewritten.
-    this.#written =
-      this.#table.needsRewrite || (existing !== '' && file !== null && readFileSync(file, 'utf8') !== existing) ? '' : existing
+    this.#written = this.#table.needsRewrite || this.#expected !== existing ? '' : existing
   }
 
   /** Returns the `work` of the hand-ins that the file already has marks for. Call before adding rows. */
@@ -98,6 +106,7 @@ export class MarksFile {
 
   add(rows: readonly MarkRow[]): void {
     this.#hasChanges = true
+    for (const { work } of rows) this.#addedWorks.add(work)
     const hasNewHeader = this.#table.addColumnsFor(rows)
     const { edits } = this.#table
     const text = this.#table.add(rows)
@@ -117,35 +126,62 @@ export class MarksFile {
       if (this.#written === '') this.#context.stdout.write(text)
       return exit.passed
     }
-    if (this.#writeError === null && text !== this.#written && (!this.#isIncremental || this.#isUnmodified(this.#file)))
-      this.#write(text, false)
+    if (this.#writeError === null && !this.#isComplete(text)) this.#write(text, false)
     if (this.#writeError === null) return exit.passed
     printLine(this.#context.stderr, `splitbrain: ${this.#file} cannot be written: ${this.#writeError}; the marks follow on standard output`)
     this.#context.stdout.write(text)
     return exit.environment
   }
 
-  #isUnmodified(file: string): boolean {
-    return this.#written === '' || readFileSync(file, 'utf8') === this.#written
+  /** A table that someone has edited keeps its order. It is complete unless an older copy was saved over the rows of this run. */
+  #isComplete(text: string): boolean {
+    const current = storedTextOf(this.#file)
+    if (current === null || this.#written === '') return false
+    if (current === this.#expected) return text === this.#written
+    return [...this.#addedWorks].every((work) => current.includes(work) || !this.#written.includes(work))
   }
 
   #write(text: string, append: boolean): void {
     try {
       if (this.#file === null) this.#context.stdout.write(text)
-      else if (append) appendFileSync(this.#file, text)
-      else writeOutput(this.#file, text)
+      else this.#store(this.#file, text, append)
       this.#written = append ? this.#written + text : text
+      this.#expected = this.#written
     } catch (cause) {
-      this.#writeError = messageOf(cause)
+      this.#writeError = systemReasonOf(cause)
     }
   }
+
+  /** Rows are also added to a table that someone has edited meanwhile, if it has the same columns. Such a table is never replaced. */
+  #store(file: string, text: string, append: boolean): void {
+    const current = storedTextOf(file)
+    const takesRows = append && current?.endsWith('\n') === true && headerOf(current) === headerOf(this.#written)
+    const base = takesRows ? current : this.#expected
+    const content = append ? Buffer.concat([takesRows ? readFileSync(file) : Buffer.from(this.#written), Buffer.from(text)]) : text
+    const confirm = (): void => {
+      if (![base, null].includes(storedTextOf(file))) throw new Error('another program has changed it')
+    }
+    writeOutput(file, content, { confirm })
+  }
+}
+
+function storedTextOf(file: string | null): string | null {
+  return file !== null && isStoredFile(file) ? readFileSync(file, 'utf8') : null
+}
+
+function headerOf(table: string): string | undefined {
+  return table.replace(SEP_LINE, '').split(/\r?\n/, 1)[0]
 }
 
 /** Reads a CSV file and keeps its byte-order mark, which identifies a table made for Excel. Throws UsageError for an ambiguous encoding. */
 export function readTableText(file: string): string {
+  const bytes = readFileSync(file)
   try {
-    return withBom(decodeText(readFileSync(file), 'refuse'))
+    return withBom(decodeText(bytes, 'refuse'))
   } catch (error) {
+    // A half row may end inside a character, which a streaming decoder holds back.
+    const text = attempt(() => new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes, { stream: true }))
+    if (text !== undefined && tableWithHalfRow(file, `${text.replace(/^\ufeff/, '')}?`) !== null) return text
     throw error instanceof TextDecodingError ? new UsageError(error.in(file)) : error
   }
 }

@@ -1,21 +1,23 @@
 /** Writes a command's output files, and checks that they are writable before the work starts. */
 
-import { accessSync, closeSync, constants, lstatSync, openSync, readlinkSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { accessSync, closeSync, constants, lstatSync, openSync, readlinkSync, rmSync, statSync } from 'node:fs'
 import { dirname, parse, resolve } from 'node:path'
+import { attempt } from '../../util/attempt.ts'
 import { messageOf } from '../../util/error-message.ts'
+import { type WriteOptions, writeFileAtomically } from '../../util/io/atomic-write.ts'
 import { EnvironmentFailure } from '../../util/io/environment-errors.ts'
 import { makeFolder } from '../../util/io/make-folder.ts'
-import { OPEN_DESCRIPTOR } from '../../util/io/output-guard.ts'
 import type { CliContext } from '../context.ts'
 
 export class OutputUnwritable extends EnvironmentFailure {
   static override readonly name = 'OutputUnwritable'
 }
 
-export function writeOutput(file: string, text: string): void {
-  makeFolder(dirname(file))
-  // Opening /dev/stdout afresh would truncate the file that the shell appends to.
-  writeFileSync(file, text, { flag: OPEN_DESCRIPTOR.test(file) ? 'a' : 'w' })
+/** Like `writeFileAtomically`, but also creates the file's folder. */
+export function writeOutput(file: string, content: string | Uint8Array, options?: WriteOptions): void {
+  // If the folder cannot be made, the write fails too, and its error names the file.
+  attempt(() => makeFolder(dirname(file)))
+  writeFileAtomically(file, content, options)
 }
 
 /** Like `writeOutput`, but the file `-` is standard output. */

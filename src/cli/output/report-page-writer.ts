@@ -99,7 +99,7 @@ export class ReportPageWriter {
       guardOutputs([index])
       writeOutput(file, (await import('../../report/page/index-page.ts')).indexPage(run, pages))
     } catch (error) {
-      this.#problems.push(`${file} cannot be written: ${messageOf(error)}`)
+      this.#problems.push(messageOf(error))
     }
     return this.#problems
   }

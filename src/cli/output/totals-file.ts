@@ -3,12 +3,13 @@
  * table since. So a file in the state folder records the hashes of the rows that were written.
  */
 import { createHash } from 'node:crypto'
-import { readFileSync, writeFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { editedRows, readTotalsRows, type TotalsRow } from '../../course/marking/csv/totals-edits.ts'
 import { sanitiseLine } from '../../course/marking/mark-row.ts'
 import { attempt } from '../../util/attempt.ts'
 import { exit } from '../../util/exit-code-table.ts'
+import { writeFileAtomically } from '../../util/io/atomic-write.ts'
 import { makeFolder } from '../../util/io/make-folder.ts'
 import { isStoredFile } from '../../util/io/output-guard.ts'
 import { stateFolder } from '../../util/io/state-folder.ts'
@@ -58,7 +59,7 @@ function hashesOf(text: string): string[] {
 
 function writeRecord(path: string, text: string): void {
   makeFolder(dirname(path), 0o700)
-  writeFileSync(path, hashesOf(text).join('\n'))
+  writeFileAtomically(path, hashesOf(text).join('\n'))
 }
 
 function recordPathOf(file: string, env: CliContext['env']): string {

@@ -58,7 +58,7 @@ export function saveProgress(folder: string, name: string, progress: LessonProgr
   const merged = before === null ? progress : mergeProgress(before, progress)
   try {
     makeFolder(folder, 0o700)
-    writeFileAtomically(file, `${JSON.stringify({ version: VERSION, ...merged })}\n`, 0o600)
+    writeFileAtomically(file, `${JSON.stringify({ version: VERSION, ...merged })}\n`, { mode: 0o600 })
     return null
   } catch (error) {
     return `progress cannot be saved in ${folder}: ${systemReasonOf(error)}; set XDG_STATE_HOME to use another folder`

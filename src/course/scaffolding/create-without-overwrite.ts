@@ -1,12 +1,13 @@
 /** Creates the files of `splitbrain new`, and never overwrites one. */
-import { writeFileSync } from 'node:fs'
 import { UsageError } from '../../lab/usage-error.ts'
+import { writeFileAtomically } from '../../util/io/atomic-write.ts'
 import { EnvironmentFailure } from '../../util/io/environment-errors.ts'
 
 export function writeNewFile(file: string, content: string | Uint8Array): void {
   try {
-    writeFileSync(file, content, { flag: 'wx' })
-  } catch (cause) {
+    writeFileAtomically(file, content, { mustBeNew: true })
+  } catch (error) {
+    const { cause } = error as EnvironmentFailure
     const code = cause instanceof Error && 'code' in cause ? String(cause.code) : String(cause)
     if (code === 'EEXIST') throw new UsageError(`${file} already exists`)
     const advice = code === 'ENOENT' ? '. Create its folder first' : ''

@@ -1,5 +1,4 @@
 /** Shrinks, explains and saves a finding of the search, with the functions of `splitbrain sim --minimise`. */
-import { writeFileSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { writeRunFiles } from '../../report/recording/simulated-run-writer.ts'
 import { type SaveArgs, saveScheduleRun } from '../../sim/cli/save-run.ts'
@@ -9,7 +8,8 @@ import { recordSeed } from '../../sim/schedule/seed-schedule.ts'
 import type { Finding } from '../../sim/search/search-types.ts'
 import { type ShrunkSchedule, shrinkSchedule } from '../../sim/shrinking/schedule-shrinker.ts'
 import { summariseTrace, type TraceSummary } from '../../sim/summary/trace-summary.ts'
-import { EnvironmentFailure, systemReasonOf } from '../../util/io/environment-errors.ts'
+import { writeFileAtomically } from '../../util/io/atomic-write.ts'
+import { EnvironmentFailure } from '../../util/io/environment-errors.ts'
 import { plural } from '../../util/plural.ts'
 import { BUG_REPORT_FILE } from '../minimise/report/report-text.ts'
 import { openFindingFolder } from '../run/recording/run-folder.ts'
@@ -84,17 +84,9 @@ async function save(args: FindingArgs, shrunk: ShrunkSchedule, summary: TraceSum
     const quiet = { ...args, print: () => {} }
     await saveScheduleRun({ ...quiet, out: { folder, save: (run) => writeRunFiles(folder, run) } }, shrunk.schedule, again, shrunk)
     const failing = { mode, bug, schedule: shrunk.schedule, shrinkingStopped: shrunk.ended !== 'finished' }
-    writeReport(join(folder, BUG_REPORT_FILE), findingReport({ failing, summary, project: resolve(baseDir), again }))
+    writeFileAtomically(join(folder, BUG_REPORT_FILE), findingReport({ failing, summary, project: resolve(baseDir), again }))
   } finally {
     close()
   }
   return folder
-}
-
-function writeReport(file: string, text: string): void {
-  try {
-    writeFileSync(file, text)
-  } catch (cause) {
-    throw new EnvironmentFailure(`cannot write ${file}: ${systemReasonOf(cause)}`, cause)
-  }
 }

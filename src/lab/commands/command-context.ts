@@ -31,6 +31,8 @@ export interface CommandScope {
   readonly commandId?: number | undefined
   /** The top-level command's line in its lab file, for warnings. */
   readonly line?: number | undefined
+  /** Whether the top-level command came from a file, and was not typed. */
+  readonly scripted?: boolean | undefined
   /** Set while an `always` rule is evaluated. Returns where its counters start, which a new block does not change. */
   readonly ruleBaseline?: () => CountBaseline
   /** Set while a command with `for=` runs. */
@@ -64,7 +66,7 @@ export function noteAddedWait({ run, session, line }: CommandScope, startNs: num
 }
 
 /** Where a command came from. Nested commands have the origin of the top-level one. */
-export type CommandOrigin = Pick<CommandScope, 'author' | 'commandId' | 'line'>
+export type CommandOrigin = Pick<CommandScope, 'author' | 'commandId' | 'line' | 'scripted'>
 
 export type ResolvedSet = Extract<SetResolution, { ok: true }>
 

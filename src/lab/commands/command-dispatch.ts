@@ -125,7 +125,7 @@ async function execute(lab: LabPort, scope: CommandScope, command: ParsedCommand
     case 'reset':
       return executeReset(lab, command, scope.line)
     case 'save':
-      return executeSave(lab, command)
+      return executeSave(lab, scope, command)
     case 'run':
       return executeRunFile(lab, scope, command)
     case 'exec':

@@ -1,18 +1,21 @@
 /** Executes the commands that act on the lab session: `help`, `learn`, `reset`, `save` and `run`. */
 
-import { existsSync, writeFileSync } from 'node:fs'
-import { resolve } from 'node:path'
+import { existsSync, realpathSync } from 'node:fs'
+import { dirname, relative, resolve } from 'node:path'
 import { checkCanStart } from '../../drivers/registry.ts'
 import { loadMode, ModeLoadError } from '../../modes/load-mode.ts'
 import { exitCodeLabel, exitOfRun, statusOfCheck, unexplainedIncidents } from '../../report/exit-codes.ts'
 import { failureSummary, incidentLine } from '../../report/formats/reporter-phrases.ts'
 import { simulationFlags } from '../../report/formats/simulation-phrases.ts'
 import type { SuiteResult } from '../../report/result.ts'
+import { attempt } from '../../util/attempt.ts'
 import { exit } from '../../util/exit-code-table.ts'
+import { writeFileAtomically } from '../../util/io/atomic-write.ts'
 import { commandHint, shellQuote } from '../../util/io/command-hint.ts'
 import { EnvironmentFailure, systemReasonOf } from '../../util/io/environment-errors.ts'
 import { guardOutputs, OutputRefused } from '../../util/io/output-guard.ts'
 import { outputKinds } from '../../util/io/output-kinds.ts'
+import { isInside } from '../../util/io/path-containment.ts'
 import type { DashboardEndpoint } from '../attach/dashboard-socket.ts'
 import type { LabPort } from '../lab-interface.ts'
 import type { ParsedCommand, SessionCommand, SettingChange } from '../language/command-ast.ts'
@@ -90,8 +93,15 @@ function refuseOnUsageError<T>(make: () => T): T {
   }
 }
 
-export async function executeSave(lab: LabPort, command: Extract<SessionCommand, { name: 'save' }>): Promise<CommandOutcome> {
-  const file = resolve(command.file)
+export async function executeSave(
+  lab: LabPort,
+  scope: CommandScope,
+  command: Extract<SessionCommand, { name: 'save' }>,
+): Promise<CommandOutcome> {
+  const { labDir = '.' } = scope.run.options
+  const isOfLabFile = scope.scripted === true
+  const file = isOfLabFile ? newFileIn(labDir, command.file) : resolve(command.file)
+  const shown = isOfLabFile ? relative('', file) : command.file
   if (existsSync(file) && !command.force)
     throw new Refusal(`${command.file} already exists. To overwrite it, type: save ${command.file} force`)
   const protocol = { paths: [lab.run.options.mode.source?.path ?? []].flat(), role: 'the protocol of this lab' }
@@ -100,7 +110,7 @@ export async function executeSave(lab: LabPort, command: Extract<SessionCommand,
     lab.handout === null ? await labTextOf(savableSession(lab), file) : { ok: true as const, text: lab.handout(file) }
   if (!written.ok) throw new Refusal(written.why)
   try {
-    writeFileSync(file, written.text)
+    writeFileAtomically(file, written.text, { mustBeNew: isOfLabFile || !command.force })
   } catch (error) {
     return fail('file', `cannot write ${command.file}: ${systemReasonOf(error)}`)
   }
@@ -109,8 +119,18 @@ export async function executeSave(lab: LabPort, command: Extract<SessionCommand,
   const start = goesOnFrom === undefined ? '' : `, on a new cluster without the data of the resumed run ${goesOnFrom.name}`
   // An attack is saved to be tried on real processes.
   const flags = lab.run.options.isChallenge ? '' : simulationFlags(labComputer().simulation())
-  const again = commandHint(`splitbrain run ${shellQuote(command.file)}${flags}`)
-  return ok(`wrote ${command.file}; ${again} plays it again${start}${omitted}`)
+  const again = commandHint(`splitbrain run ${shellQuote(shown)}${flags}`)
+  return ok(`wrote ${shown}; ${again} plays it again${start}${omitted}`)
+}
+
+/** Resolves the file of a `save` in a lab file. The lab may be a stranger's, so it can only add a file to its own folder. */
+function newFileIn(labDir: string, name: string): string {
+  const file = resolve(labDir, name)
+  const realFolder = attempt(() => realpathSync(dirname(file)))
+  if (!isInside(resolve(labDir), file) || (realFolder !== undefined && !isInside(realpathSync(labDir), realFolder)))
+    throw new Refusal(`${name} is outside the lab's folder, and a lab file cannot save there. Name a file in that folder`)
+  if (existsSync(file)) throw new Refusal(`${name} already exists, and a lab file cannot replace a file. Delete it, or name another`)
+  return file
 }
 
 /** Runs a lab file on a separate cluster, and leaves the session's cluster untouched. */

@@ -1,6 +1,7 @@
 /** Reads and edits lab files and submissions in their own encoding. Text that is not UTF-8 or UTF-16 is read as Windows-1252. */
 
-import { readFileSync, writeFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
+import { writeFileAtomically } from '../../util/io/atomic-write.ts'
 import { rawPath } from '../../util/io/raw-paths.ts'
 import { decodeText, encodeText, SAVE_AS_UTF8, withBom } from '../../util/io/text-decoding.ts'
 
@@ -25,5 +26,5 @@ export function editTextFile(path: string, expectedText: string, change: (text: 
   if (text === before.text) return
   const bytes = encodeText({ ...before, text })
   if (bytes === null) throw new Error(`${path} was not updated, because its encoding cannot store the new text: ${SAVE_AS_UTF8}`)
-  writeFileSync(rawPath(path), bytes)
+  writeFileAtomically(path, bytes)
 }

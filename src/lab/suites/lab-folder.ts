@@ -1,7 +1,8 @@
 /** Finds the folder at which the paths in a lab begin. That is the lab's own, except for a shrunk lab that still lies in its run folder. */
-import { readFileSync, realpathSync, writeFileSync } from 'node:fs'
+import { readFileSync, realpathSync } from 'node:fs'
 import { basename, dirname, join, relative, resolve } from 'node:path'
 import { attempt } from '../../util/attempt.ts'
+import { writeFileAtomically } from '../../util/io/atomic-write.ts'
 
 export const SHRUNK_LAB_FILE = 'minimal.md'
 /** Lies beside a shrunk lab, and holds the relative path of the project. So the lab also runs in a copy of the project. */
@@ -14,5 +15,5 @@ export function labFolderOf(file: string): string {
 }
 
 export function noteProjectOfShrunkLab(runFolder: string, project: string): void {
-  writeFileSync(join(runFolder, PROJECT_FILE), `${relative(realpathSync(runFolder), project)}\n`)
+  writeFileAtomically(join(runFolder, PROJECT_FILE), `${relative(realpathSync(runFolder), project)}\n`)
 }

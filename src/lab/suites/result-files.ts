@@ -1,6 +1,6 @@
 /** Writes `result.json` and `lab.md` to the run folder, for reports and other tools. */
 
-import { existsSync, writeFileSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { modeArgument } from '../../modes/load-mode.ts'
 import { packageVersion } from '../../package.ts'
@@ -10,8 +10,8 @@ import { RESULT_FORMAT } from '../../report/formats/json.ts'
 import { simulationFlags } from '../../report/formats/simulation-phrases.ts'
 import type { SuiteResult } from '../../report/result.ts'
 import { exit } from '../../util/exit-code-table.ts'
+import { writeFileAtomically } from '../../util/io/atomic-write.ts'
 import { shellQuote } from '../../util/io/command-hint.ts'
-import { EnvironmentFailure, systemReasonOf } from '../../util/io/environment-errors.ts'
 import { endOpenTransactions } from '../commands/transactions/open-transactions.ts'
 import { shortfallField } from '../exercised/load-shortfall.ts'
 import { type AlwaysResult, alwaysResultToCheck } from '../expect/always-monitor.ts'
@@ -33,7 +33,7 @@ export function writeSuiteResult(result: SuiteResult): void {
 
 /** Stores the lab's text as it ran, so that a report stays correct if the source file changes. */
 export function writeLabText(folder: string, text: string): void {
-  write(join(folder, 'lab.md'), text)
+  writeFileAtomically(join(folder, 'lab.md'), text)
 }
 
 export interface SessionRecord extends Required<Pick<SuiteResult, 'warnings' | 'exercised'>> {
@@ -112,15 +112,7 @@ function writeResultFile(folder: string, kind: 'lab' | 'session', result: SuiteR
     node: version,
     platform: `${platform} ${arch}`,
   }
-  write(join(folder, 'result.json'), `${JSON.stringify({ ...header, ...result }, null, 2)}\n`)
-}
-
-function write(file: string, text: string): void {
-  try {
-    writeFileSync(file, text)
-  } catch (cause) {
-    throw new EnvironmentFailure(`${file} cannot be written: ${systemReasonOf(cause)}`, cause)
-  }
+  writeFileAtomically(join(folder, 'result.json'), `${JSON.stringify({ ...header, ...result }, null, 2)}\n`)
 }
 
 /** A session passes only if it ran at least one check, and all of its checks are valid for the whole history. */

@@ -225,6 +225,7 @@ export function formatVerdictTable(run: RunResult, isVerbose = false): readonly 
   const skipReasons = new Set(run.suites.flatMap((suite) => suite.skipped ?? []))
   const patience = run.patience === 1 ? '' : `, patience ${run.patience}`
   const unwritten = (run.unwritten ?? []).map((why) => `${STATUS_GLYPHS.environment} ${why}`)
+  const butUnwritten = unwritten.length === 0 ? '' : `, but ${plural(unwritten.length, 'file')} could not be written`
   const missing = (run.missing ?? []).map((why) => `${STATUS_GLYPHS.unknown} ${why}`)
   const warnings = warningsOfRun(run)
   const warned = warnings.length === 0 ? '' : `, ${plural(warnings.length, 'warning')}`
@@ -247,6 +248,6 @@ export function formatVerdictTable(run: RunResult, isVerbose = false): readonly 
     ...unwritten,
     ...missing,
     ...Array.from(skipReasons, (why) => `${STATUS_GLYPHS.skipped} skipped: ${why}`),
-    `${passed} of ${run.suites.length + omitted} passed in ${formatReportDuration(run.ms)}${skipped === 0 ? '' : `, ${skipped} skipped`}${warned}${patience}${simulatedNote(run)}`,
+    `${passed} of ${run.suites.length + omitted} passed in ${formatReportDuration(run.ms)}${skipped === 0 ? '' : `, ${skipped} skipped`}${warned}${patience}${simulatedNote(run)}${butUnwritten}`,
   ]
 }

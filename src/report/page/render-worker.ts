@@ -2,8 +2,8 @@
 import { once } from 'node:events'
 import { parentPort, workerData } from 'node:worker_threads'
 import { assert } from '../../protocol/assert.ts'
+import { writeFileAtomically } from '../../util/io/atomic-write.ts'
 import { followHistory } from '../recording/history-follower.ts'
-import { writePageFile } from './atomic-write.ts'
 import { MAX_PAGE_BYTES, renderPageWithinLimit } from './render-within-size-limit.ts'
 
 export interface PageRequest {
@@ -21,5 +21,5 @@ process.argv[1] = script
 assert(parentPort !== null, 'the page worker runs in a thread')
 const history = followsRun ? await followHistory(folder, once(parentPort, 'message')) : null
 const text = await renderPageWithinLimit(folder, MAX_PAGE_BYTES, history)
-writePageFile(file, text)
+writeFileAtomically(file, text)
 parentPort.postMessage(Buffer.byteLength(text))

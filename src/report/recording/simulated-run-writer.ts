@@ -2,7 +2,7 @@
  * Saves a run that did not use the lab, such as a simulation, as a run folder that `replay` and `report` can read. The saved run does not
  * become the `latest` run.
  */
-import { existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, readdirSync, rmSync } from 'node:fs'
 import { join, resolve, sep } from 'node:path'
 import type { LabEvent, SampledStatusRow } from '../../events/event-types.ts'
 import { FOLDER_SCHEDULE, formatSavedSteps, STEPS_FILE } from '../../events/saved-steps.ts'
@@ -11,6 +11,7 @@ import type { RunDescription, RunMoment } from '../../events/simulated-run-data.
 import { packageVersion } from '../../package.ts'
 import { isNode } from '../../protocol/endpoint-ids.ts'
 import { groupBy } from '../../util/group-by.ts'
+import { writeFileAtomically } from '../../util/io/atomic-write.ts'
 import { EnvironmentFailure, systemReasonOf } from '../../util/io/environment-errors.ts'
 import { isFolder, makeFolder } from '../../util/io/make-folder.ts'
 import type { CheckResult } from '../result.ts'
@@ -52,14 +53,15 @@ export function writeRunFiles(folder: string, run: RunDescription): void {
   const lines = (items: readonly object[]): string => items.map((item) => `${JSON.stringify(item)}\n`).join('')
   try {
     makeFolder(folder)
-    writeFileSync(join(folder, MARK_FILE), '')
-    // Remove the files of an earlier run that this one may not replace, since they would no longer match.
-    for (const name of ['report.html', STEPS_FILE, FOLDER_SCHEDULE]) rmSync(join(folder, name), { force: true })
-    if (run.steps) writeFileSync(join(folder, STEPS_FILE), formatSavedSteps(run.steps))
-    if (run.scheduleText) writeFileSync(join(folder, FOLDER_SCHEDULE), run.scheduleText)
-    writeFileSync(join(folder, 'events.jsonl'), lines(eventsOf(run)))
-    writeFileSync(join(folder, 'history.jsonl'), lines(run.history))
-    writeFileSync(join(folder, 'result.json'), lines([{ ...resultOf(run, folder), version: packageVersion() }]))
+    writeFileAtomically(join(folder, MARK_FILE), '')
+    if (run.steps) writeFileAtomically(join(folder, STEPS_FILE), formatSavedSteps(run.steps))
+    if (run.scheduleText) writeFileAtomically(join(folder, FOLDER_SCHEDULE), run.scheduleText)
+    writeFileAtomically(join(folder, 'events.jsonl'), lines(eventsOf(run)))
+    writeFileAtomically(join(folder, 'history.jsonl'), lines(run.history))
+    writeFileAtomically(join(folder, 'result.json'), lines([{ ...resultOf(run, folder), version: packageVersion() }]))
+    // The files of an earlier run that this one has not replaced would no longer match.
+    const outdated = ['report.html', ...(run.steps ? [] : [STEPS_FILE]), ...(run.scheduleText ? [] : [FOLDER_SCHEDULE])]
+    for (const name of outdated) rmSync(join(folder, name), { force: true })
   } catch (cause) {
     throw new EnvironmentFailure(`cannot write the run folder ${folder}: ${systemReasonOf(cause)}`, cause)
   }

@@ -1,12 +1,13 @@
 /** Saves a schedule as a file, with its start state and the outcome of each step, and reads such a file. */
 
-import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, statSync } from 'node:fs'
 import { dirname, join, relative, resolve, sep } from 'node:path'
 import { FOLDER_SCHEDULE, MAX_SAVED_STEPS, type SavedSteps } from '../../events/saved-steps.ts'
 import { stepDetails } from '../../events/step-text.ts'
 import type { Step } from '../../events/step-types.ts'
 import { NO_REASON } from '../../protocol/rule-reason.ts'
 import { PRINT_VERB } from '../../protocol/step-phrases.ts'
+import { writeFileAtomically } from '../../util/io/atomic-write.ts'
 import { EnvironmentFailure, systemReasonOf } from '../../util/io/environment-errors.ts'
 import { isFolder, makeFolder } from '../../util/io/make-folder.ts'
 import { decodeText, TextDecodingError } from '../../util/io/text-decoding.ts'
@@ -153,7 +154,7 @@ export function saveSchedule(path: string, run: ScheduleInMode): void {
     throw new ScheduleFileError(`${path} was not written: the run is too long for a schedule file. Shrink it with --minimise`)
   try {
     makeFolder(folder)
-    writeFileSync(path, text)
+    writeFileAtomically(path, text)
   } catch (cause) {
     throw new EnvironmentFailure(`cannot write ${path}: ${systemReasonOf(cause)}`, cause)
   }

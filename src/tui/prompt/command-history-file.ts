@@ -24,7 +24,7 @@ export function appendCommandHistory(file: string, lines: readonly string[]): bo
 }
 
 function truncateHistory(file: string): void {
-  writeFileAtomically(file, `${readCommandHistory(file).join('\n')}\n`, 0o600)
+  writeFileAtomically(file, `${readCommandHistory(file).join('\n')}\n`, { mode: 0o600 })
 }
 
 function readLines(file: string): readonly string[] {

@@ -45,9 +45,10 @@ export function isEnvironmentFailure(error: unknown): boolean {
   return error instanceof EnvironmentFailure || (error instanceof Error && 'code' in error && EXHAUSTION_CODES.includes(error.code))
 }
 
-/** Formats a system error as its code and description: `EACCES (permission denied)`. */
+/** Formats a system error as its code and description: `EACCES (permission denied)`. An EnvironmentFailure gives its cause. */
 export function systemReasonOf(error: unknown): string {
   if (!(error instanceof Error) || !('code' in error)) return messageOf(error)
+  if (error.code === 'environment') return error.cause === undefined ? error.message : systemReasonOf(error.cause)
   const description = 'errno' in error && typeof error.errno === 'number' ? getSystemErrorMap().get(error.errno)?.[1] : undefined
   return description === undefined ? String(error.code) : `${error.code} (${description})`
 }

@@ -1,5 +1,5 @@
 /** Runs generated labs through the built command on the simulated computer, and collects each of its outputs. */
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { LabEvent } from '../../../src/events/event-types.ts'
 import type { HistoryEvent } from '../../../src/history/event-types.ts'
@@ -37,7 +37,7 @@ export async function runLabs(labs: readonly GeneratedLab[], timing = 1): Promis
 
 async function runBatch(labs: readonly GeneratedLab[], timing: number): Promise<LabRun[]> {
   const dir = freshFolder()
-  for (const folder of ['labs', 'saved']) mkdirSync(join(dir, folder))
+  mkdirSync(join(dir, 'labs', 'saved'), { recursive: true })
   for (const { name, text } of labs) writeFileSync(join(dir, 'labs', `${name}.md`), text)
   const { out, suites, junit } = await runFolder(dir, 'labs', timing)
   const runs: Omit<LabRun, 'savedSuite'>[] = []
@@ -60,6 +60,7 @@ async function runBatch(labs: readonly GeneratedLab[], timing: number): Promise<
           : null,
     })
   }
+  renameSync(join(dir, 'labs', 'saved'), join(dir, 'saved'))
   const saved = readdirSync(join(dir, 'saved')).length > 0 ? (await runFolder(dir, 'saved', timing)).suites : []
   if (process.env.SPLITBRAIN_KEEP_SCRATCH !== '1') rmSync(dir, { recursive: true })
   return runs.map((run) => ({ ...run, savedSuite: saved.find(({ file }) => file === `saved/${run.lab.name}.md`) }))

@@ -1,9 +1,10 @@
 /** In-memory model of the marks CSV. A later marking run extends the table without losing existing rows or columns. */
 
 import { groupBy } from '../../../util/group-by.ts'
-import type { MarkRow } from '../mark-row.ts'
+import { type MarkRow, sanitiseLine } from '../mark-row.ts'
 import type { HandInIdentity, StudentName } from '../marking-types.ts'
 import { doubtsAbout } from './doubtful-marks.ts'
+import { tableWithHalfRow } from './half-row.ts'
 import { HandInHistory } from './hand-in-history.ts'
 import { groupHandIns, type HandIn, mergeHandIns } from './hand-ins.ts'
 import { type MarkingReview, reviewTotals, teachersRowWarnings } from './marking-review.ts'
@@ -55,12 +56,17 @@ export class MarksTable {
   #needsRewrite: boolean
   #hasSepLine: boolean
   #edits = 0
+  /** The students in whose row this file, or a merged one, was cut off. Such a row is left out, so its hand-in is marked again. */
+  readonly #cutStudents: string[] = []
+  /** A half row that is so short that the teacher may have typed it. It stays, until a new row begins with the same text. */
+  #stub: Cells | null = null
   #run: MarkingRun | null = null
 
   /** Loads the table from the file's contents (`text`, empty for a new file). Throws UsageError if it is not a marks table. */
   constructor(file: string, text: string, dialect: CsvDialect) {
     const withoutBom = text.replace(/^\ufeff/, '')
-    const table = withoutBom.trim() === '' ? null : parseMarksCsv(file, withoutBom)
+    const cutTable = tableWithHalfRow(file, withoutBom)
+    const table = withoutBom.trim() === '' ? null : (cutTable ?? parseMarksCsv(file, withoutBom))
     const { head = [], rows = [] } = table ?? {}
     this.dialect = table === null ? dialect : { separator: table.separator, excel: text !== withoutBom }
     this.#hasSepLine = table?.hasSepLine === true
@@ -69,6 +75,12 @@ export class MarksTable {
     const width = rows.reduce((most, cells) => Math.max(most, cells.findLastIndex((cell) => cell !== '') + 1), head.length)
     this.#columns = [...Array.from({ length: width }, (_, at) => head[at] ?? ''), ...missing]
     this.#existingRows = rows.filter((cells) => cells.some((cell) => cell.trim() !== ''))
+    const last = cutTable?.rows.at(-1)
+    if (last !== undefined && this.#isTeachers(last)) this.#stub = last
+    else if (last !== undefined) {
+      this.#cutStudents.push(this.#cell(last, 'student'))
+      this.#existingRows.pop()
+    }
     this.#numberHandIns()
     this.#needsRewrite = missing.length > 0 || !text.endsWith('\n')
   }
@@ -76,6 +88,10 @@ export class MarksTable {
   /** Whether the file must be rewritten before rows can be appended, because its columns or cells changed, or it lacks a final newline. */
   get needsRewrite(): boolean {
     return this.#needsRewrite
+  }
+
+  get hadHalfRow(): boolean {
+    return this.#cutStudents.length > 0
   }
 
   /** Grows with each change of a cell. */
@@ -136,10 +152,13 @@ export class MarksTable {
     return new Set(marks.map((cells) => this.#studentOf(cells))).size
   }
 
-  /** Warns of marks that are not comparable. */
+  /** Warns of marks that are not comparable, and of a half row that no new row has replaced. */
   get warnings(): readonly string[] {
     const marks = this.#rows().filter((cells) => !this.#isUnmarked(cells) && !this.#isTeachers(cells))
-    return mixtureWarnings(marks.map((cells) => (column) => this.#cell(cells, column)))
+    const mixtures = mixtureWarnings(marks.map((cells) => (column) => this.#cell(cells, column)))
+    const lacking = this.#cutStudents.filter((student) => !this.#added.some(({ cells }) => this.#cell(cells, 'student') === student))
+    const advice = "which is left out. Mark that student's work again"
+    return [...mixtures, ...lacking.map((student) => `a table ended in half a row of ${sanitiseLine(student)}, ${advice}`)]
   }
 
   /** The students of this run as the folder names them, by their name in the table. */
@@ -252,6 +271,7 @@ export class MarksTable {
    * table's row is kept unless it says "not marked".
    */
   merge(other: MarksTable): readonly string[] {
+    this.#cutStudents.push(...other.#cutStudents)
     this.#columns = [...this.#columns, ...other.#columns.filter((name) => !this.#columns.includes(name))]
     const offeredRows = other.#existingRows.map((cells) => this.#columns.map((name) => cells[other.#columns.indexOf(name)] ?? ''))
     // One table may know the lab and the student of a hand-in that the other has from an earlier version.
@@ -311,11 +331,21 @@ export class MarksTable {
       const marked = markRowCells(stored, this.#columns, this.dialect.excel)
       const plain = decided === undefined ? marked : marked.with(this.#columns.indexOf('points'), decided)
       const cells = stored.student === row.student ? plain : this.#withCell(plain, STUDENT_COLUMN, row.student)
+      this.#dropStubOf(cells)
       if (!alreadyMarked.has(this.#workKeyOf(cells)))
         this.#added.push({ student: row.student, cells: this.#withHandInNumber(cells, this.#handInNumberFor(cells, blocks)) })
     }
     const added = this.#added.slice(from)
     return this.#formatRows(added.map(({ cells }) => cells))
+  }
+
+  #dropStubOf(row: Cells): void {
+    const stub = this.#stub
+    if (stub === null || !row.join('\0').startsWith(stub.join('\0'))) return
+    const at = this.#existingRows.findLastIndex((cells) => this.#isTeachers(cells) && stub.every((cell, column) => cell === cells[column]))
+    this.#existingRows = this.#existingRows.filter((_, other) => other !== at)
+    this.#stub = null
+    this.#edits++
   }
 
   hasPoints(work: string, block: string): boolean {

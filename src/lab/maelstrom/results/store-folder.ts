@@ -1,6 +1,7 @@
 /** Creates a run's folder in Maelstrom's layout, `store/WORKLOAD/TIME`, and the links to it. */
-import { appendFileSync, lstatSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { appendFileSync, lstatSync, mkdirSync, rmSync, symlinkSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
+import { writeFileAtomically } from '../../../util/io/atomic-write.ts'
 import { EnvironmentFailure, systemReasonOf } from '../../../util/io/environment-errors.ts'
 import { makeFolder } from '../../../util/io/make-folder.ts'
 
@@ -46,7 +47,7 @@ function replaceLink(link: string, target: string): void {
 export function writeStoreFile(file: string, text: string, mode: 'replace' | 'append' = 'replace'): void {
   try {
     if (mode === 'append') appendFileSync(file, text)
-    else writeFileSync(file, text)
+    else writeFileAtomically(file, text)
   } catch (cause) {
     throw new EnvironmentFailure(`${file} cannot be written: ${systemReasonOf(cause)}`, cause)
   }

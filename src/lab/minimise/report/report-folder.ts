@@ -1,6 +1,6 @@
 /** Makes the folder beside a bug report, in which a maintainer runs the lab: it has the service file and the files that this names. */
 
-import { mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { mkdirSync, renameSync, rmSync, statSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import { parseDocument, visit } from 'yaml'
 import { filesNamedBy, foldersOfSharedPrograms, type LeftOutFile, type NamedFile, type NamedFiles } from '../../../drivers/named-files.ts'
@@ -8,6 +8,7 @@ import { addNamedFiles } from '../../../drivers/run-credentials.ts'
 import type { Credentials } from '../../../protocol/application/credentials.ts'
 import { textsIn } from '../../../protocol/application/json-path.ts'
 import { attempt } from '../../../util/attempt.ts'
+import { writeFileAtomically } from '../../../util/io/atomic-write.ts'
 import { EnvironmentFailure, systemReasonOf } from '../../../util/io/environment-errors.ts'
 import { isInside } from '../../../util/io/path-containment.ts'
 import { printCommand } from '../../language/command-parts.ts'
@@ -125,15 +126,18 @@ function withoutComments(yaml: string, edit = (value: string) => value): { reado
   return { text: document.toString({ lineWidth: 0, doubleQuotedAsJSON: true }), values: document.toJS() }
 }
 
-/** Replaces the folder of an earlier shrinking. */
+/** Replaces the folder of an earlier shrinking, once the new one is complete. */
 export function writeReportFolder(folder: string, { files }: Pick<ReportFolder, 'files'>): void {
+  const draft = `${folder}.${process.pid}.part`
   try {
-    rmSync(folder, { recursive: true, force: true })
     for (const { path, content, isExecutable } of files) {
-      mkdirSync(dirname(join(folder, path)), { recursive: true })
-      writeFileSync(join(folder, path), content, { mode: isExecutable === true ? 0o777 : 0o666 })
+      mkdirSync(dirname(join(draft, path)), { recursive: true })
+      writeFileAtomically(join(draft, path), content, { mode: isExecutable === true ? 0o777 : 0o666 })
     }
+    rmSync(folder, { recursive: true, force: true })
+    if (files.length > 0) renameSync(draft, folder)
   } catch (cause) {
+    rmSync(draft, { recursive: true, force: true })
     throw new EnvironmentFailure(`${folder} cannot be written: ${systemReasonOf(cause)}`, cause)
   }
 }

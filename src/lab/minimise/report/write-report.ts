@@ -1,9 +1,10 @@
-/** Writes the bug report of a run into its folder, in place of an earlier one. */
+/** Writes the bug report of a run into its folder, in place of an earlier one that nobody has edited. */
 import { realpathSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Variables } from '../../../protocol/application/credentials.ts'
 import { writeFileAtomically } from '../../../util/io/atomic-write.ts'
 import { isInside } from '../../../util/io/path-containment.ts'
+import { folderForReport, recordReport } from '../../run/recording/kept-reports.ts'
 import { baseOfRun } from '../../run/recording/run-folder.ts'
 import { distinctViolations, findingKey } from '../findings.ts'
 import { labText } from '../printing/lab-text.ts'
@@ -33,9 +34,11 @@ export async function writeReport(runFolder: string, recording: Recording, lab: 
   const input = { recording, lab, labText: text, project, inherited, runFolder, others }
   const attached = reportFolderOf(input, finding.check)
   const report = await bugReport(input, finding, attached)
-  writeReportFolder(join(runFolder, REPORT_FOLDER), report)
-  const file = join(runFolder, BUG_REPORT_FILE)
+  const folder = folderForReport(runFolder)
+  writeReportFolder(join(folder, REPORT_FOLDER), report)
+  const file = join(folder, BUG_REPORT_FILE)
   writeFileAtomically(file, report.text)
+  recordReport(folder)
   return { file, isMasked: report.files.some(({ isMasked }) => isMasked), labText: text, project }
 }
 

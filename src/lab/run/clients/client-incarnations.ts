@@ -27,7 +27,7 @@ export class ClientIncarnations {
     // If the run folder was deleted, the run cannot be resumed, so the counter need not be stored.
     if (!existsSync(this.#folder)) return this.#last[of]
     try {
-      writeFileAtomically(counterFileIn(this.#folder), `${JSON.stringify(this.#last)}\n`)
+      writeFileAtomically(counterFileIn(this.#folder), `${JSON.stringify(this.#last)}\n`, { isTransient: true })
     } catch (error) {
       throw new EnvironmentFailure(`cannot write the run folder ${this.#folder}: ${messageOf(error)}`, error)
     }

@@ -1,9 +1,10 @@
 /**
  * Creates and prunes run folders, `.splitbrain/runs/<time>-<seed>-<pid>`. Pruning keeps twenty finished runs, and deletes failed runs last.
+ * It spares each folder that the lab did not make, and each with a shrunk lab or a bug report.
  * A finding of the simulator gets `<time>-finding-<pid>`, which becomes the latest run only through `markAsLatest`.
  */
 
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { existsSync, lstatSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join, relative, resolve } from 'node:path'
 import { FOLDER_SCHEDULE } from '../../../events/saved-steps.ts'
 import { ageMs, isRunOpen, latestRun } from '../../../report/run-lookup.ts'
@@ -13,6 +14,7 @@ import { EnvironmentFailure, systemReasonOf } from '../../../util/io/environment
 import { makeLabDataFolder } from '../../../util/io/lab-data-folder.ts'
 import { makeFolder } from '../../../util/io/make-folder.ts'
 import { ownerMark } from '../../../util/io/process-identity.ts'
+import { holdsReport } from './kept-reports.ts'
 
 const MAX_KEPT_RUNS = 20
 const FINDING = 'finding'
@@ -20,6 +22,10 @@ const FINDING = 'finding'
 const REPLAYS = '0-replays-'
 /** The longest time between the making of a folder and the writing of its `pid`, on a machine that stalls. */
 const MARKING_MS = 60_000
+/** The names that `openFolder` and `makeReplayBase` give. */
+const OWN_NAME = new RegExp(`^(?:\\d{8}-\\d{6}(?:\\.\\d{3})?-(?:-?\\d+|${FINDING})-\\d+\\.\\d+|${REPLAYS}\\w{6})$`)
+/** The lab writes one of these into a folder before anything else. */
+const FIRST_ENTRIES = ['pid', 'nodes', 'events.jsonl', FOLDER_SCHEDULE]
 
 export interface RunFolder {
   readonly path: string
@@ -133,7 +139,7 @@ function newFolder(runs: string, name: string): string {
   for (;;) {
     const path = join(runs, `${name}.${++folderCount}`)
     try {
-      mkdirSync(path)
+      mkdirSync(path, { mode: 0o700 })
       return path
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error
@@ -160,7 +166,7 @@ export function removeRunFolder(path: string): void {
   const runs = dirname(path)
   const newest = readdirSync(runs)
     .sort()
-    .findLast((name) => !name.includes(FINDING))
+    .findLast((name) => OWN_NAME.test(name) && !name.includes(FINDING))
   if (newest !== undefined) updateLatestLink(runs, join(runs, newest))
   else rmSync(join(dirname(runs), 'latest'), { force: true })
 }
@@ -202,7 +208,7 @@ function updateLatestLink(runs: string, path: string): void {
 /** Deletes old runs. A run that cannot be deleted is skipped, so that pruning never blocks a new run. */
 function prune(runs: string): void {
   const finished = readdirSync(runs)
-    .filter((name) => !isBeingMade(join(runs, name)) && !isRunOpen(join(runs, name)))
+    .filter((name) => !isBeingMade(join(runs, name)) && !isRunOpen(join(runs, name)) && isDisposable(join(runs, name)))
     .sort()
     .reverse()
   if (finished.length <= MAX_KEPT_RUNS) return
@@ -213,6 +219,17 @@ function prune(runs: string): void {
     } catch {
       // The folder probably belongs to another user.
     }
+  }
+}
+
+/** Whether the lab has made the folder, and it holds no report. A run that the user has renamed or copied is hers. */
+function isDisposable(path: string): boolean {
+  try {
+    if (!OWN_NAME.test(basename(path)) || !lstatSync(path).isDirectory()) return false
+    const names = readdirSync(path)
+    return (names.length === 0 || names.some((name) => FIRST_ENTRIES.includes(name))) && !holdsReport(path)
+  } catch {
+    return false
   }
 }
 

@@ -8,8 +8,8 @@ import { block, labText, run } from '../../../lab/suites/run-labs-fixture.ts'
 test('a run folder is not pruned before its page is rendered, however many failed runs are retained', async () => {
   const baseDir = freshFolder()
   for (let i = 0; i < 20; i++) {
-    const folder = join(baseDir, '.splitbrain', 'runs', `2020-${i}`)
-    mkdirSync(folder, { recursive: true })
+    const folder = join(baseDir, '.splitbrain', 'runs', `20200101-000000.000-1-1.${i}`)
+    mkdirSync(join(folder, 'nodes'), { recursive: true })
     writeFileSync(join(folder, 'result.json'), JSON.stringify({ status: 'failed' }))
   }
   let open = (): void => {}

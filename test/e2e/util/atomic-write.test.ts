@@ -15,8 +15,8 @@ import {
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import { writePageFile } from '../../../../src/report/page/atomic-write.ts'
-import { run } from '../../../start.ts'
+import { writeFileAtomically } from '../../../src/util/io/atomic-write.ts'
+import { run } from '../../start.ts'
 
 let folder = ''
 beforeEach(() => {
@@ -26,8 +26,8 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }))
 
 test('writing a page replaces the old one and leaves no temporary file', () => {
   const file = join(folder, 'a.html')
-  writePageFile(file, 'old')
-  writePageFile(file, 'new')
+  writeFileAtomically(file, 'old')
+  writeFileAtomically(file, 'new')
   expect([readFileSync(file, 'utf8'), readdirSync(folder)]).toEqual(['new', ['a.html']])
 })
 
@@ -38,7 +38,7 @@ test('writing to a symlink keeps the link and writes its target, existing or not
   for (const name of ['old.html', 'none.html']) {
     const link = join(folder, name)
     symlinkSync(join('there', name), link)
-    writePageFile(link, 'new')
+    writeFileAtomically(link, 'new')
     expect([lstatSync(link).isSymbolicLink(), readFileSync(join(there, name), 'utf8')]).toEqual([true, 'new'])
   }
 })
@@ -48,7 +48,7 @@ test('writing to a FIFO delivers the page and does not replace the FIFO', () => 
   run('mkfifo', [pipe])
   // Open the FIFO for both reading and writing, so that neither this open nor the writer's blocks.
   const reader = openSync(pipe, constants.O_RDWR)
-  writePageFile(pipe, 'new')
+  writeFileAtomically(pipe, 'new')
   const read = Buffer.alloc(3)
   if (lstatSync(pipe).isFIFO()) readSync(reader, read)
   closeSync(reader)
