@@ -71,7 +71,7 @@ export function hasOnlyNames(value: string): boolean {
   return namesIn(value).every((name) => VARIABLE_NAME.test(name))
 }
 
-function namesIn(value: string): string[] {
+export function namesIn(value: string): string[] {
   return value.split(/[\s,]+/).filter((name) => name !== '' && name !== NONE)
 }
 

@@ -1,12 +1,17 @@
 /** Finds every process that a lab started, directly or not, by a marker that they inherit in their environment. Needs /proc. */
+
+import assert from 'node:assert'
 import { randomUUID } from 'node:crypto'
 import { readdirSync, readFileSync } from 'node:fs'
 import { setTimeout as pause } from 'node:timers/promises'
 import { onTestFinished } from 'vitest'
+import { BASE_VARIABLES } from '../../src/protocol/program-environment.ts'
 import { isAlive } from '../cluster/is-alive.ts'
 import { skipUnlessLinux } from '../platform.ts'
 
-const NAME = 'SPLITBRAIN_TEST_MARK'
+/** The marker must be on the list of variables that programs inherit. No program of the tests reads this one. */
+const NAME = 'DOTNET_ROOT'
+assert(BASE_VARIABLES.includes(NAME), 'every program inherits the marker')
 
 export interface Mark {
   readonly env: NodeJS.ProcessEnv

@@ -51,6 +51,7 @@ export async function markForPlatform(context: CliContext, solutions: readonly s
     jobs: 1,
     patience: flags.patience,
     realTime: flags.realTime,
+    passEnv: flags.passEnv,
     ...(flags.simulated === true && { simulated: true }),
     single: { deadlineMs: startedMs + timeLimit * 1000 },
     ...(memoryMb === undefined ? {} : { memoryMb }),

@@ -44,6 +44,8 @@ async function mark(baseContext: CliContext, solutions: readonly string[], flags
     throw new UsageError(`${program} marks programs, and takes no second --key. Mark it with a command of its own, into the same table`)
   if (flags.simulated === true && findChallengeKey(key) !== null)
     throw new UsageError(`${key} marks real programs, which cannot be simulated. Leave out --simulated`)
+  if (flags.passEnv !== undefined && findChallengeKey(key) === null)
+    throw new UsageError(`--pass-env is for marking Maelstrom nodes. A lab names its variables under "pass-env" in the key's front matter`)
   if (flags.lesson !== undefined && program !== undefined)
     throw new UsageError(`${key} is no challenge or lesson, so it marks no links. Leave out --lesson`)
   if (flags.gradescope !== undefined || flags.classroom50 !== undefined) {
@@ -79,6 +81,7 @@ async function mark(baseContext: CliContext, solutions: readonly string[], flags
     jobs: flags.jobs ?? null,
     patience: flags.patience,
     realTime: flags.realTime,
+    passEnv: flags.passEnv,
     ...(flags.simulated === true && { simulated: true }),
     ...(flags.lesson === undefined ? {} : { lesson: flags.lesson }),
     ...(flags.seeds === undefined ? {} : { seeds: flags.seeds }),
@@ -142,7 +145,7 @@ async function mark(baseContext: CliContext, solutions: readonly string[], flags
 
 function unusedFlagsOf({ given = [], blank }: MarkFlags): readonly string[] {
   const flags = [...new Set(given)]
-  const repeated = flags.filter((flag) => flag !== '--key' && given.indexOf(flag) !== given.lastIndexOf(flag))
+  const repeated = flags.filter((flag) => !['--key', '--pass-env'].includes(flag) && given.indexOf(flag) !== given.lastIndexOf(flag))
   const besideBlank = blank === undefined ? [] : flags.filter((flag) => flag !== '--blank')
   return [
     ...repeated.map((flag) => `${flag} is given more than once, and only the last counts`),

@@ -3,9 +3,9 @@ import { type Command, Option } from 'commander'
 import type { Platform } from '../../course/marking/submissions/platform-names.ts'
 import type { CiSlice } from '../../util/ci-slice.ts'
 import { integerParser, parseCiSliceFlag, parseJobCount, parsePatienceFlag, parseSeedCount } from './number-parsers.ts'
-import { addFolderFlag, addRealTimeFlag, type FolderFlag, type RealTimeFlag } from './shared-flags.ts'
+import { addFolderFlag, addPassEnvFlag, addRealTimeFlag, type FolderFlag, type PassEnvFlag, type RealTimeFlag } from './shared-flags.ts'
 
-export interface MarkFlags extends FolderFlag, RealTimeFlag {
+export interface MarkFlags extends FolderFlag, PassEnvFlag, RealTimeFlag {
   readonly key?: readonly string[]
   readonly lesson?: string
   readonly csv?: string
@@ -78,6 +78,7 @@ export function addMarkFlags(command: Command): void {
     )
     .option('--simulated', "run labs on a simulated computer, so that the machine's load cannot change a mark")
     .option('--blank <lab>', 'print a student handout: the answer key without its answers')
+  addPassEnvFlag(command)
   addRealTimeFlag(command)
   addFolderFlag(command)
   for (const option of command.options)

@@ -3,7 +3,7 @@
 import { resolve } from 'node:path'
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import { isSchedulePath, SCHEDULE_EXTENSION } from '../../events/saved-steps.ts'
-import { hasOnlyNames, PASS_ENV, PASS_ENV_USAGE } from '../../protocol/program-environment.ts'
+import { hasOnlyNames, namesIn, PASS_ENV, PASS_ENV_USAGE } from '../../protocol/program-environment.ts'
 import { type Theme, themes } from '../../tui/style/theme.ts'
 
 export interface FolderFlag {
@@ -54,7 +54,7 @@ export function addPassEnvFlag(command: Command): void {
   const help = 'give the programs this environment variable of yours; they inherit only a few, such as PATH (repeatable)'
   command.option(`--${PASS_ENV} <name>`, help, (name: string, earlier: readonly string[] = []) => {
     if (name === '' || !hasOnlyNames(name)) throw new InvalidArgumentError(`${PASS_ENV_USAGE}.`)
-    return [...earlier, name]
+    return [...earlier, ...namesIn(name)]
   })
 }
 

@@ -37,6 +37,8 @@ export interface MarkRequest {
   /** Whether the table has the teacher's points for a row that could not be marked. */
   isDecided?(row: MarkRow): boolean
   readonly key: string
+  /** The marker's variables that the builds and programs of Maelstrom nodes get. */
+  readonly passEnv?: readonly string[] | undefined
   /** The further keys of an assignment. All keys are then labs, or folders of labs. */
   readonly otherKeys?: readonly string[]
   /** The name of a challenge or lesson in students' links. By default, any name that `page` may give to the key. */

@@ -47,7 +47,8 @@ export async function runChallenge(workspace: Workspace, job: GlomersJob, restor
 async function performRun(workspace: Workspace, job: GlomersJob, index: number, scratch: string, signal: AbortSignal): Promise<Outcome> {
   const { challenge, folder, run, memoryMb, patience } = job
   const timeline = new Timeline()
-  const words = [...challenge.words, '--init-timeout', String(INIT_TIMEOUT_S * patience), `--run=${run}`]
+  const passed = workspace.passEnv.map((name) => `--pass-env=${name}`)
+  const words = [...challenge.words, ...passed, '--init-timeout', String(INIT_TIMEOUT_S * patience), `--run=${run}`]
   const exit = await workspace.run(
     {
       argv: [process.execPath, bundlePath('challenge.js'), scratch, String(index), ...words],

@@ -33,7 +33,7 @@ export async function markNodes(
   const marker: Marker<NodeSubmission> = {
     submissionsIn: (slice) => ciSliceOf(folders, slice).map((folder) => readSubmission(folder, key, csv)),
     mark: async (submissions, progress) => {
-      const workspace = await Workspace.open()
+      const workspace = await Workspace.open(request.passEnv ?? [])
       const setup = { key, workspace, memoryMb: request.memoryMb ?? DEFAULT_MEMORY_MB, patience: request.patience, signal }
       const students = submissions.map((submission) => new SubmissionMarker(submission, setup))
       await markInPasses(students, concurrencyLimitsFor(request.jobs), {

@@ -1,4 +1,5 @@
 /** The temporary folder in which submissions are built, and the processes that run there. Neither outlives `mark`. */
+
 import { mkdirSync, mkdtempSync, realpathSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -7,8 +8,10 @@ import { processStarter, type StartProcess } from '../../../cluster/process/exec
 import { OrphanWatchdog } from '../../../cluster/process/orphan-watchdog.ts'
 import { ProcessTree, tagPrefix } from '../../../drivers/servers/process/process-tree.ts'
 import { RunCleaner } from '../../../drivers/servers/process/run-cleaner.ts'
+import { namedValues, programEnvironment } from '../../../protocol/program-environment.ts'
 import { messageOf } from '../../../util/error-message.ts'
 import { EnvironmentFailure } from '../../../util/io/environment-errors.ts'
+import { SecretIndex, withMasks } from '../../../util/masking/secret-index.ts'
 import { MAX_PROCESSES, UsageMeter } from './usage-meter.ts'
 
 export interface WatchedCommand {
@@ -40,19 +43,26 @@ const SAMPLE_MS = 100
 /** How long the last output of an ended command may take to arrive, if a process that could not be found still holds the pipe. */
 const DRAIN_MS = 2000
 const WORK = 'work'
+/** The lab's own process reads these variables, and does not hand them to its nodes. */
+const LAB_VARIABLES = ['XDG_STATE_HOME', 'SPLITBRAIN_PROC']
 
 export class Workspace {
+  /** The marker's variables that builds and nodes get. */
+  readonly passEnv: readonly string[]
+  readonly #secrets = new SecretIndex()
   readonly #root: string
   readonly #start: StartProcess
   readonly #cleaner: RunCleaner
   readonly #watchdog: OrphanWatchdog
   readonly #canTag: Promise<boolean>
 
-  static async open(): Promise<Workspace> {
-    return new Workspace(await processStarter())
+  static async open(passEnv: readonly string[]): Promise<Workspace> {
+    return new Workspace(await processStarter(), passEnv)
   }
 
-  private constructor(start: StartProcess) {
+  private constructor(start: StartProcess, passEnv: readonly string[]) {
+    this.passEnv = passEnv
+    for (const value of namedValues(process.env, passEnv)) this.#secrets.add(value)
     this.#start = start
     // The copies are outside the marker's folder, where a `go.mod` or `package.json` in a parent folder would change the build.
     this.#root = realpathSync(mkdtempSync(join(tmpdir(), 'splitbrain-mark-')))
@@ -60,7 +70,8 @@ export class Workspace {
     this.#cleaner = new RunCleaner({ root: this.#root, rootInRun: this.#root, members: [WORK], user: null }, false)
     this.#watchdog = new OrphanWatchdog(start, () => {})
     const [program = '', ...args] = tagPrefix(this.#cleaner.nextTag())
-    this.#canTag = start([program, ...args, 'true'], { stdio: 'ignore', env: process.env }).then(({ exitCode }) => exitCode === 0)
+    const trial = start([program, ...args, 'true'], { stdio: 'ignore', env: programEnvironment(process.env, []) })
+    this.#canTag = trial.then(({ exitCode }) => exitCode === 0)
   }
 
   newFolder(): string {
@@ -71,7 +82,7 @@ export class Workspace {
   async run(command: WatchedCommand, signal: AbortSignal): Promise<WatchedExit> {
     const tag = (await this.#canTag) ? this.#cleaner.nextTag() : null
     const [program = '', ...args] = [...(tag === null ? [] : tagPrefix(tag)), ...command.argv]
-    const env = { ...process.env, ...command.env }
+    const env = programEnvironment(process.env, [...this.passEnv, ...(command.isLab ? LAB_VARIABLES : [])], command.env)
     const child = this.#start([program, ...args], { cwd: command.cwd, env, detached: true, stdio: ['ignore', 'pipe', 'pipe'] })
     const { pid } = child
     if (pid === undefined) throw new EnvironmentFailure(`cannot start a process: ${messageOf((await child).cause)}`)
@@ -112,7 +123,7 @@ export class Workspace {
     this.#watchdog.removeGroup(pid)
     await Promise.race([drained, pause(DRAIN_MS, undefined, { ref: false })])
     for (const stream of streams) stream.destroy()
-    return { ...exit, exceeded, output, meter }
+    return { ...exit, exceeded, output: withMasks(output, this.#secrets.spansIn(output)), meter }
   }
 
   async close(): Promise<void> {

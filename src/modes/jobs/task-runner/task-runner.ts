@@ -1,5 +1,7 @@
 /** Starts, feeds and kills the child process (`task-process.ts`) in which a server runs MapReduce tasks. */
+
 import { type ChildProcess, fork } from 'node:child_process'
+import { programEnvironment } from '../../../protocol/program-environment.ts'
 import { bundlePath } from '../../../util/io/bundle-paths.ts'
 import { systemReasonOf } from '../../../util/io/environment-errors.ts'
 import type { TaskOutcome } from '../mapreduce/worker/worker.ts'
@@ -28,7 +30,9 @@ export class TaskRunner {
   }
 
   #spawn(): ChildProcess {
-    const child = fork(bundlePath('task-process.js'), { execArgv: [], stdio: ['ignore', 'inherit', 'inherit', 'ipc'] })
+    // The state folder has the compiled form of the user's map and reduce.
+    const env = programEnvironment(process.env, ['XDG_STATE_HOME'])
+    const child = fork(bundlePath('task-process.js'), { env, execArgv: [], stdio: ['ignore', 'inherit', 'inherit', 'ipc'] })
     const end = (outcome: TaskOutcome): void => {
       const running = this.#running
       this.#running = null
