@@ -73,7 +73,7 @@ export class MaelstromDriver implements Driver {
   }
 
   createLauncher({ start, prefix, watchdog, emit }: LauncherContext): NodeLauncher<MaelstromNodeProcess> {
-    const { runDir, clock } = this.#options
+    const { runDir, clock, credentials } = this.#options
     const unfinishedLines = { bytes: 0 }
     this.problems.onProblem(({ node, failure: _failure, ...problem }) => {
       // The supervisor announces an exit itself.
@@ -104,6 +104,7 @@ export class MaelstromDriver implements Driver {
           clients: this.#connections.clients,
           nodeCount: this.nodes.length,
           nowMs: this.#nowMs,
+          mask: (text) => credentials?.mask(text) ?? text,
         })
         this.#preparedPipes.delete(node.id)
         this.#processes.set(node.id, nodeProcess)

@@ -42,6 +42,8 @@ export interface StreamContext {
   readonly unfinishedLines: UnfinishedLines
   readonly nodeCount: number
   nowMs(): number
+  /** Is applied to what a node has printed, before any of it is quoted. */
+  mask(text: string): string
 }
 
 export class NodeStreams {
@@ -69,7 +71,11 @@ export class NodeStreams {
       onOverlong: (start) => {
         this.#status.badLines++
         const limit = `The limit for a line is ${MAX_LINE_BYTES / MIB} MiB, or less while other nodes write long lines too`
-        problems.add('long-line', endpoint, () => `${name} wrote a line that is too long. ${limit}. It starts: ${quoteLine(start)}`)
+        problems.add(
+          'long-line',
+          endpoint,
+          () => `${name} wrote a line that is too long. ${limit}. It starts: ${quoteLine(context.mask(start))}`,
+        )
       },
     })
     this.#log = new BoundedLog({
@@ -87,7 +93,7 @@ export class NodeStreams {
 
   /** The start of what the node has written to standard output since its last newline. */
   get unfinishedLine(): string {
-    return this.#stdout.unfinished
+    return this.#context.mask(this.#stdout.unfinished)
   }
 
   get hasStderr(): boolean {
@@ -95,13 +101,13 @@ export class NodeStreams {
   }
 
   stderrLines(): string[] {
-    const text = this.#stderrTail.toString('utf8', 0, this.#stderrTailLength).trimEnd()
+    const text = this.#context.mask(this.#stderrTail.toString('utf8', 0, this.#stderrTailLength).trimEnd())
     return text === '' ? [] : text.split(/\r?\n/)
   }
 
   output(): NodeOutput {
     return {
-      stdout: this.#lastLines.all,
+      stdout: this.#lastLines.all.map((line) => this.#context.mask(line)),
       stderr: this.stderrLines().slice(-LAST_LINES),
       unfinishedLine: this.unfinishedLine,
       badLines: this.#status.badLines,
@@ -183,6 +189,10 @@ export class NodeStreams {
   #reject(kind: 'bad-line' | 'unknown-name', line: string, what: string): void {
     const { name, endpoint } = this.#port
     this.#status.badLines++
-    this.#context.problems.add(kind, endpoint, () => `${name} ${what}${line.trim() === '' ? '' : `. The line: ${quoteLine(line)}`}`)
+    this.#context.problems.add(
+      kind,
+      endpoint,
+      () => `${name} ${what}${line.trim() === '' ? '' : `. The line: ${quoteLine(this.#context.mask(line))}`}`,
+    )
   }
 }

@@ -189,7 +189,7 @@ async function drive(run: Run, router: Router, options: TestOptions, { folder, l
     else log.record(text)
   }
   const printStderr = (): void => {
-    for (const line of options.logStderr ? nodeLogs.readNewLines() : []) log.info(line)
+    for (const line of options.logStderr ? nodeLogs.readNewLines() : []) log.info(run.credentials.mask(line))
   }
   const timer = setInterval(() => {
     try {

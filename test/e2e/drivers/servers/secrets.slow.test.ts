@@ -36,7 +36,18 @@ async function run(args, commands = []) {
 describe.runIf(process.platform === 'linux')('secrets', () => {
   it("of an application reach it, and none of the run's results", async () => {
     const { exitCode, leaks, raw, result } = await run(
-      ['run', 'lab.md', '--app-file', 'app.yaml', '--app-env', 'PAYMENT_SECRET=hush-flag', '--set', 'app-copies=1'],
+      [
+        'run',
+        'lab.md',
+        '--app-file',
+        'app.yaml',
+        '--app-env',
+        'PAYMENT_SECRET=hush-flag',
+        '--set',
+        'app-copies=1',
+        '--pass-env',
+        'CI_DEPLOY_TOKEN',
+      ],
       [
         ...['> write', '*', '> stderr a1', '> stderr n1', '> status'],
         ...['> exec echo $CI_DEPLOY_TOKEN', 'hush-inherited'],

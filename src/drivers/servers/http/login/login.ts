@@ -1,9 +1,11 @@
 /** Runs the login of an application: all steps at the start, and those that may be repeated whenever the login is lost. */
+
 import { setTimeout as pause } from 'node:timers/promises'
 import { UNWRITTEN_ID } from '../../../../models/id-workload.ts'
 import type { AppSpec } from '../../../../protocol/application/app-spec.ts'
 import type { LoginStep } from '../../../../protocol/application/login-steps.ts'
 import type { EndpointId } from '../../../../protocol/machine.ts'
+import { NOT_INHERITED } from '../../../../protocol/program-environment.ts'
 import { EnvironmentFailure } from '../../../../util/io/environment-errors.ts'
 import type { HttpAnswer } from '../exchange.ts'
 import { describeAnswer } from '../failures.ts'
@@ -122,8 +124,9 @@ export class Login {
         } catch (error) {
           if (!(error instanceof StepFailure)) throw error
           const advice = signal.aborted ? `It has ${spec.withinMs / 1000} s (the setting app-within)` : 'Correct it under "login:"'
+          const inheritance = 'command' in step.source ? `\n${NOT_INHERITED}` : ''
           if (!error.isTemporary || performance.now() > lastTryMs)
-            throw new EnvironmentFailure(`the login at ${copy} failed: ${name} ${error.message}. ${advice}`)
+            throw new EnvironmentFailure(`the login at ${copy} failed: ${name} ${error.message}. ${advice}${inheritance}`)
         }
         await pause(RETRY_PAUSE_MS)
       }
