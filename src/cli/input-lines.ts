@@ -1,7 +1,9 @@
 /** Splits standard input into lines lazily, with backpressure, so that a long script is never held in memory. */
+
 import { isUtf8 } from 'node:buffer'
 import type { Readable } from 'node:stream'
 import { UsageError } from '../lab/usage-error.ts'
+import { FileTooLarge } from '../util/io/bounded-read.ts'
 import { LineSplitter } from '../util/io/line-splitter.ts'
 import { ChunkDecoder, detectFormat, requireTextFormat, SAVE_AS_UTF8, TextDecodingError } from '../util/io/text-decoding.ts'
 import { fromWindows1252 } from '../util/io/windows-1252.ts'
@@ -57,8 +59,14 @@ function decodeLine(bytes: Buffer, number: number): string {
   throw new UsageError(`line ${number} is not valid UTF-8: ${SAVE_AS_UTF8}`)
 }
 
-export async function readAll(input: Readable): Promise<string> {
+/** Throws UsageError as soon as the text has more than `maxBytes`. */
+export async function readAll(input: Readable, maxBytes: number): Promise<string> {
   const lines: string[] = []
-  for await (const line of readLines(input)) lines.push(line)
+  let bytes = 0
+  for await (const line of readLines(input)) {
+    bytes += Buffer.byteLength(line) + 1
+    if (bytes > maxBytes) throw new UsageError(new FileTooLarge(maxBytes).in('standard input'))
+    lines.push(line)
+  }
   return `${lines.join('\n')}\n`
 }

@@ -21,7 +21,7 @@ export interface LabInfo {
 export interface CliModules {
   openLab(request: LabRequest, mode: Mode): Promise<LabPort>
   readonly runLabs: typeof runLabs
-  /** Parses the labs that `runLabs` would run, without running them. */
+  /** Parses the labs that `runLabs` would run. It loads their protocol files, unless the request has `isListing`. */
   listLabs(request: Parameters<typeof loadLabs>[0]): Promise<readonly LabInfo[]>
   /** Resolves a run name, or `latest`, to its folder. Throws a UsageError that lists the available runs. */
   findRun(run: string): Promise<string>
@@ -58,8 +58,8 @@ export const lazyModules: CliModules = {
   runLabs: async (request, report, signal) =>
     (await import('../lab/suites/run-labs.ts')).runLabs({ ...request, course: await loadCourse(), runSimulated }, report, signal),
   listLabs: async (request) => {
-    const { loadTests, scheduleTitle } = await import('../lab/suites/test-loader.ts')
-    const { labs, schedules } = await loadTests(request)
+    const { listTests, loadTests, scheduleTitle } = await import('../lab/suites/test-loader.ts')
+    const { labs, schedules } = await (request.isListing === true ? listTests(request) : loadTests(request))
     return [
       ...labs.map(({ file, lab }) => ({ file, title: lab.title, modes: lab.runs.map((run) => run.configuration?.name ?? run.mode) })),
       ...schedules.map((schedule) => ({ file: schedule.file, title: scheduleTitle(schedule), modes: [schedule.mode.name] })),

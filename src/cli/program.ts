@@ -1,12 +1,13 @@
 /** Defines the commander program. Each subcommand is imported on demand, so that the lab starts quickly. */
 
-import { Argument, Command } from 'commander'
+import { Argument, Command, Option } from 'commander'
 import { packageVersion } from '../package.ts'
 import { isMachineMode, usesProtocolApi } from '../protocol/machine-mode.ts'
 import { invocationNote } from '../util/io/command-hint.ts'
 import type { CheckFlags } from './commands/check.ts'
 import { addLabFlags, type LabStart, openLabCommand } from './commands/interactive-lab.ts'
 import type { JoinFlags } from './commands/join.ts'
+import type { PageFlags } from './commands/page.ts'
 import type { Shell } from './completion/shell-scripts.ts'
 import { type CliContext, printLine, untilInterrupt } from './context.ts'
 import { addChaosFlags } from './flags/chaos-flags.ts'
@@ -151,9 +152,10 @@ function addLabCommands(program: Command, { context, done }: ProgramOptions): vo
     .description('write the lab as one HTML file for browsers')
     .argument('[labs...]', 'lab files, folders, or names of bundled labs; all lessons by default')
     .option('--out <file>', 'the output file', 'splitbrain.html')
-    .option('--blank', 'leave out the solutions of exercises and challenges, as "mark --blank" does')
-    .action(async (labs: readonly string[], { out, blank }: { readonly out: string; readonly blank?: true }) =>
-      done(await (await import('./commands/page.ts')).pageCommand(context, labs, out, blank)),
+    .addOption(new Option('--solutions', 'also pack the solutions and hidden checks of your answer keys').conflicts('blank'))
+    .option('--blank', 'leave out the solutions of the bundled lessons too')
+    .action(async (labs: readonly string[], flags: PageFlags) =>
+      done(await (await import('./commands/page.ts')).pageCommand(context, labs, flags)),
     )
   program
     .command('join')

@@ -1,9 +1,11 @@
 /** Saves each process's restart count (incarnation) in a file such as `nodes/n3.json`, so a resumed cluster never reuses a number. */
-import { readdirSync, readFileSync } from 'node:fs'
+
+import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import type { EndpointId } from '../protocol/machine.ts'
 import { messageOf } from '../util/error-message.ts'
 import { writeFileAtomically } from '../util/io/atomic-write.ts'
+import { readBounded } from '../util/io/bounded-read.ts'
 
 export interface IncarnationRecord {
   /** The latest incarnation number, from 1. */
@@ -33,7 +35,7 @@ function fileOf(runDir: string, id: EndpointId): string {
 function readRecord(file: string): IncarnationRecord {
   let parsed: Partial<Record<keyof IncarnationRecord, unknown>>
   try {
-    parsed = JSON.parse(readFileSync(file, 'utf8'))
+    parsed = JSON.parse(readBounded(file).toString())
   } catch (error) {
     throw new RangeError(`${file} cannot be read: ${messageOf(error)}`)
   }

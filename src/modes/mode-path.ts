@@ -7,3 +7,13 @@ export function isModePath(nameOrPath: string): boolean {
 export function isServicePath(path: string): boolean {
   return /\.ya?ml$/i.test(path)
 }
+
+/** Whether loading this mode runs code that does not come with Splitbrain. */
+export function isProtocolPath(nameOrPath: string): boolean {
+  return isModePath(nameOrPath) && !isServicePath(nameOrPath)
+}
+
+/** The name under which a protocol is listed while it is not loaded. It is the protocol's name, unless its code chooses another. */
+export function listedNameOf(path: string): string {
+  return path.replace(/^.*\//, '').replace(/\.[^.]*$/, '')
+}

@@ -1,7 +1,9 @@
 /** Finds and reads the file of a figure. A lab may come from a stranger, so it must not make its user publish any other file. */
-import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs'
+
+import { existsSync, realpathSync, statSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { unescape as decodePercents } from 'node:querystring'
+import { readBounded } from '../../util/io/bounded-read.ts'
 import { decodeText, TextDecodingError } from '../../util/io/text-decoding.ts'
 
 export const FIGURE_BYTES = { each: 2_000_000, total: 10_000_000 } as const
@@ -50,7 +52,7 @@ const SIGNATURES = { png: /^\x89PNG\r\n/, jpeg: /^\xff\xd8\xff/, gif: /^GIF8[79]
 /** The content decides the image's type, whatever the file's extension is. */
 export function readFigure(path: string): { readonly dataUrl: string } | FigureProblem {
   try {
-    const bytes = readFileSync(path)
+    const bytes = readBounded(path, FIGURE_BYTES.each)
     const type = Object.entries(SIGNATURES).find(([, signature]) => signature.test(bytes.toString('latin1', 0, 12)))?.[0]
     const problem = type === undefined ? whyNotSvg(decodeText(bytes, 'windows-1252').text) : null
     return problem ?? { dataUrl: `data:image/${type ?? 'svg+xml'};base64,${bytes.toString('base64')}` }

@@ -24,6 +24,8 @@ export interface PackedLabs {
   readonly figures: PackedFigures['figures']
   readonly lessons: readonly string[]
   readonly sources: readonly LabSource[]
+  /** The files that are packed without their solutions. */
+  readonly handouts: readonly string[]
   readonly leftOut: readonly { readonly file: string; readonly why: string }[]
 }
 
@@ -32,11 +34,15 @@ interface NamedLab {
   readonly lesson: ListedLesson
 }
 
-/**
- * Without paths, packs the course. Rejects with UsageError if a lab has a mistake. `note` receives warnings. With `isBlank`, each lab with a
- * todo block is packed as its handout.
- */
-export async function packLabs(paths: readonly string[], note: (text: string) => void, isBlank = false): Promise<PackedLabs> {
+/** The labs that keep their solutions and hidden checks. Each other lab with a todo block is packed as its handout. */
+export type KeptSolutions = 'none' | 'course' | 'all'
+
+/** Without paths, packs the course. Rejects with UsageError if a lab has a mistake. `note` receives warnings. */
+export async function packLabs(
+  paths: readonly string[],
+  note: (text: string) => void,
+  kept: KeptSolutions = 'course',
+): Promise<PackedLabs> {
   const course = readCourseWeeks()
   const listed = course.flatMap(({ lessons }) => lessons)
   const isCourse = paths.length === 0
@@ -46,10 +52,11 @@ export async function packLabs(paths: readonly string[], note: (text: string) =>
   const judged = labs.map((lab) => ({ ...lab, why: whyNotLab(lab) }))
   const packed = judged.filter(({ why }) => why === null)
   const lessons = packed.map(({ lesson }) => lesson.name)
-  for (const { source } of packed.filter(({ source }) => !isBlank && bundledLabName(resolve(source.file)) === null && hasSolutions(source)))
-    note(`${source.file}: anyone can read its solutions and hidden checks in the page. For students, add --blank`)
   for (const { source } of packed) for (const { line, why } of directionMistakes(source)) note(`${source.file}:${line}: ${why}`)
-  const textOf = (source: LabSource): string => (isBlank && todoFences(source.text).length > 0 ? makeHandout(source.text) : source.text)
+  const isInCourse = ({ file }: LabSource): boolean => listed.some(({ name }) => name === bundledLabName(resolve(file)))
+  const isHandout = (source: LabSource): boolean =>
+    todoFences(source.text).length > 0 && (kept === 'none' || (kept === 'course' && !isInCourse(source)))
+  const textOf = (source: LabSource): string => (isHandout(source) ? makeHandout(source.text) : source.text)
   const texts = packed.map(({ lesson, source }) => ({ lesson: lesson.name, file: source.file, text: textOf(source) }))
   const { figures, warnings } = packFigures(texts, paths.filter(isFolder))
   for (const warning of warnings) note(formatFigureWarning(warning))
@@ -67,6 +74,7 @@ export async function packLabs(paths: readonly string[], note: (text: string) =>
     figures,
     lessons,
     sources: packed.map(({ source }) => source),
+    handouts: packed.filter(({ source }) => isHandout(source)).map(({ source }) => source.file),
     leftOut: judged.flatMap(({ source, lesson, why }) => (why === null ? [] : [{ file: isCourse ? lesson.name : source.file, why }])),
   }
 }
@@ -118,16 +126,10 @@ function estimateSeconds(source: LabSource): number {
   return Math.ceil(blocksOf(source).reduce((sum, block) => sum + estimateBlockMs(block), 0) / 1_000)
 }
 
-function hasSolutions(source: LabSource): boolean {
-  return blocksOf(source).some(
-    ({ role, steps }) => (role.kind === 'todo' && steps.length > 0) || (role.kind === 'check' && role.hidden === true),
-  )
-}
-
 function whyNotLab({ source, lesson }: NamedLab): string | null {
   const [run] = source.lab.runs
   if (run === undefined) return 'it has no configuration to run'
-  if (source.lab.runs.some(({ protocolPath }) => protocolPath !== undefined))
+  if (source.isOutline || source.lab.runs.some(({ protocolPath }) => protocolPath !== undefined))
     return 'it runs a protocol or a service from a file, which the page cannot load'
   const why = whyNotMode(run.mode) ?? whyNotNodes(run.nodes)
   if (why !== null) return why

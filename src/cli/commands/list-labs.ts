@@ -12,7 +12,7 @@ export function formatLabList(labs: readonly LabInfo[]): readonly string[] {
 
 /** Returns the listing of the bundled labs, under the names that `splitbrain run` accepts in any working directory. */
 export async function bundledLabLines(context: CliContext): Promise<readonly string[]> {
-  const labs = await context.modules.listLabs({ paths: [labsFolder()], stdin: null, tags: [] })
+  const labs = await context.modules.listLabs({ paths: [labsFolder()], stdin: null, tags: [], isListing: true })
   const named = labs.map((lab) => ({ ...lab, file: bundledLabName(resolve(lab.file)) ?? lab.file }))
   return [
     ...formatLabList(named),

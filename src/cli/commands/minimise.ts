@@ -139,9 +139,10 @@ async function shrinkableRecording({ folder, violation }: MinimiseRequest): Prom
     throw new UsageError(
       `${displayPath(folder)} is a finding of the simulator, which cannot become a lab. Its ${FOLDER_SCHEDULE} is already a test`,
     )
-  const recording = await readRecording(folder)
-  if (recording.violations.length === 0)
-    throw new UsageError(`nothing to shrink in ${displayPath(folder)}: ${NO_VIOLATION}. In a session, type "check" before you quit`)
+  const recording = await readRecording(folder, undefined, (violations) => {
+    if (violations.length === 0)
+      throw new UsageError(`nothing to shrink in ${displayPath(folder)}: ${NO_VIOLATION}. In a session, type "check" before you quit`)
+  })
   // A server's crash is a finding of its own, and so is each other assertion. Violations of checks may stand in for each other.
   const sought = violation ?? distinctViolations(recording.violations).find(isLogged)
   const isSought = (one: Violation): boolean =>

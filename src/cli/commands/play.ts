@@ -10,7 +10,7 @@ export async function playCommand(context: CliContext, file: string | undefined,
   if (terminal === null || flags.plain === true || usesScreenReader(context.env)) {
     const { lessonLoadError: whyNoLesson } = await import('../../course/lessons/catalogue.ts')
     throw new UsageError(
-      (await whyNoLesson(file))?.message ??
+      (await whyNoLesson(file, { runsCode: false }))?.message ??
         `play needs an interactive terminal; to run the lab without one: ${commandHint(`splitbrain run ${shellQuote(file)}${flags.simulated === true ? ' --simulated' : ''}`)}`,
     )
   }

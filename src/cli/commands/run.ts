@@ -6,6 +6,7 @@ import type { SettingChange } from '../../lab/language/command-ast.ts'
 import { isShrinkable } from '../../lab/minimise/violation.ts'
 import { folderFlagFor, markAsLatest } from '../../lab/run/recording/run-folder.ts'
 import { shortLabPath } from '../../lab/suites/bundled-labs.ts'
+import { MAX_TEXT_BYTES } from '../../lab/suites/encoding-aware-file.ts'
 import { readFailedTests } from '../../lab/suites/failed-tests.ts'
 import type { RunLabsRequest } from '../../lab/suites/run-labs.ts'
 import { UsageError } from '../../lab/usage-error.ts'
@@ -88,8 +89,8 @@ export async function runCommand(
   if (flags.check === true || flags.list === true) return listOnly(context, request, humanOutput, flags.list === true)
   const pages = flags.report === undefined ? null : new ReportPageWriter(flags.report, context.modules.writePage)
   const outputs = requestedReports(flags, context, pages)
-  if (hasLabs) await pages?.prepare(request, context.modules.listLabs)
   checkWritable(outputs.keys())
+  if (hasLabs) await pages?.prepare(request, context.modules.listLabs)
   const print = (lines: readonly string[]): void => printLines(humanOutput, fitToTerminal(context, lines))
   const roundProgress = new RoundProgress(progress, (text) => print([text]))
   const onEvent = (event: RunEvent, replays?: string): void => {
@@ -197,7 +198,7 @@ async function toRequest(context: CliContext, paths: readonly string[], flags: R
     namePattern: flags.testNamePattern,
     recordsFailures: true,
     ...(flags.reporter === 'verbose' && { verbose: true }),
-    stdin: paths.includes('-') ? await readAll(context.stdin) : null,
+    stdin: paths.includes('-') ? await readAll(context.stdin, MAX_TEXT_BYTES) : null,
     tags: flags.tag,
     note: (text) => printLine(context.stderr, `note: ${text}`),
     jobs: flags.jobs,

@@ -118,9 +118,12 @@ export function addRunFlags(command: Command): void {
     .option('--json <file>', 'write the result as JSON; use - for standard output')
     .option('--junit <file>', 'write the result as JUnit XML')
     .option('--report <folder>', 'write an HTML page for each lab, result.json and junit.xml into a folder')
-    .option('--check', 'look for errors in the lab files, without running them')
+    .option(
+      '--check',
+      'look for errors in the lab files, and start no cluster. It loads the protocol files that they name, which runs their code',
+    )
     .option('--update', 'replace the expected answers in the lab files with the actual answers')
-    .option('--list', 'list the labs without running them')
+    .option('--list', 'list the labs, and run none of their code')
   addPassEnvFlag(command)
   addStrictFlags(command)
   addMinimiseFlags(command)

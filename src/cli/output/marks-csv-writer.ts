@@ -1,6 +1,7 @@
 /** Writes students' marks as they arrive, to standard output or a CSV file. An existing file is continued, not replaced. */
 
-import { readFileSync, statSync } from 'node:fs'
+import { readBounded } from '../../util/io/bounded-read.ts'
+import { statSync } from 'node:fs'
 import { tableWithHalfRow } from '../../course/marking/csv/half-row.ts'
 import type { MarkingReview } from '../../course/marking/csv/marking-review.ts'
 import { MarksTable } from '../../course/marking/csv/marks-table.ts'
@@ -157,7 +158,7 @@ export class MarksFile {
     const current = storedTextOf(file)
     const takesRows = append && current?.endsWith('\n') === true && headerOf(current) === headerOf(this.#written)
     const base = takesRows ? current : this.#expected
-    const content = append ? Buffer.concat([takesRows ? readFileSync(file) : Buffer.from(this.#written), Buffer.from(text)]) : text
+    const content = append ? Buffer.concat([takesRows ? readBounded(file) : Buffer.from(this.#written), Buffer.from(text)]) : text
     const confirm = (): void => {
       if (![base, null].includes(storedTextOf(file))) throw new Error('another program has changed it')
     }
@@ -166,7 +167,7 @@ export class MarksFile {
 }
 
 function storedTextOf(file: string | null): string | null {
-  return file !== null && isStoredFile(file) ? readFileSync(file, 'utf8') : null
+  return file !== null && isStoredFile(file) ? readBounded(file).toString() : null
 }
 
 function headerOf(table: string): string | undefined {
@@ -175,13 +176,21 @@ function headerOf(table: string): string | undefined {
 
 /** Reads a CSV file and keeps its byte-order mark, which identifies a table made for Excel. Throws UsageError for an ambiguous encoding. */
 export function readTableText(file: string): string {
-  const bytes = readFileSync(file)
+  const bytes = readTableBytes(file)
   try {
     return withBom(decodeText(bytes, 'refuse'))
   } catch (error) {
     // A half row may end inside a character, which a streaming decoder holds back.
     const text = attempt(() => new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes, { stream: true }))
     if (text !== undefined && tableWithHalfRow(file, `${text.replace(/^\ufeff/, '')}?`) !== null) return text
+    throw error instanceof TextDecodingError ? new UsageError(error.in(file)) : error
+  }
+}
+
+function readTableBytes(file: string): Buffer {
+  try {
+    return readBounded(file)
+  } catch (error) {
     throw error instanceof TextDecodingError ? new UsageError(error.in(file)) : error
   }
 }

@@ -2,12 +2,14 @@
  * Keeps the verdict of an earlier command out of this command's result files. At the start each of them gets a placeholder that reports no
  * result, and that stays if the process is killed. If the command fails without replacing the placeholder, the error does.
  */
-import { existsSync, readFileSync } from 'node:fs'
+
+import { existsSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { CommanderError } from 'commander'
 import { exitOfError } from '../../report/exit-codes.ts'
 import { parseRunResult } from '../../report/result-merge.ts'
 import { exit } from '../../util/exit-code-table.ts'
+import { readBounded } from '../../util/io/bounded-read.ts'
 import { isInput, isStoredFile, type Output, OutputRefused, refusalOf } from '../../util/io/output-guard.ts'
 import { type OutputKind, outputKinds } from '../../util/io/output-kinds.ts'
 import type { CliContext } from '../context.ts'
@@ -70,7 +72,7 @@ function earlierPagesIn(folder: string): Output[] {
 
 function storedText(path: string): string | null {
   try {
-    return isStoredFile(path) ? readFileSync(path, 'utf8') : null
+    return isStoredFile(path) ? readBounded(path).toString() : null
   } catch {
     return null
   }

@@ -2,8 +2,9 @@
  * Writes the file of totals, unless someone has edited it. The table of marks cannot tell that, since the teacher may have corrected the
  * table since. So a file in the state folder records the hashes of the rows that were written.
  */
+
+import { readBounded } from '../../util/io/bounded-read.ts'
 import { createHash } from 'node:crypto'
-import { readFileSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { editedRows, readTotalsRows, type TotalsRow } from '../../course/marking/csv/totals-edits.ts'
 import { sanitiseLine } from '../../course/marking/mark-row.ts'
@@ -35,9 +36,9 @@ export function writeTotals(context: CliContext, file: string, text: string, ear
 }
 
 function refusalOf(file: string, recordPath: string, ofTable: readonly string[]): string | null {
-  const record = attempt(() => readFileSync(recordPath, 'utf8').split(/\s+/).filter(Boolean))
+  const record = attempt(() => readBounded(recordPath).toString().split(/\s+/).filter(Boolean))
   // A wrong encoding can only make a name differ, and then the file is kept.
-  const rows = attempt(() => readTotalsRows(decodeText(readFileSync(file), 'windows-1252').text))
+  const rows = attempt(() => readTotalsRows(decodeText(readBounded(file), 'windows-1252').text))
   if (rows === undefined) return `${file} is not replaced, since it cannot be read as text. Rename or delete it, and mark again`
   const edited = editedRows(rows, [record ?? [], ...ofTable.map(hashesOf)])
   if (edited === null) return null

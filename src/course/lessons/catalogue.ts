@@ -110,12 +110,19 @@ export function suggestLesson(name: string): string | undefined {
 
 /** Reads a lesson's lab file. Throws UsageError, with a suggestion, unless `file` names exactly one readable lab. */
 export async function readLesson(file: string): Promise<LabSource> {
+  const listed = await findLesson(file)
+  const [loaded = listed] = await loadLabs({ paths: [listed.file], stdin: null, tags: [] })
+  return loaded
+}
+
+/** Refuses what `readLesson` can refuse without loading a protocol file. */
+async function findLesson(file: string): Promise<LabSource> {
   if (!existsSync(resolveLabPath(file))) {
     const suggestion = suggestLesson(file)
     if (suggestion === undefined) throw new UsageError(`there is no lesson ${file}; ${commandHint('splitbrain learn all')} lists them`)
     throw new UsageError(`there is no ${file}. Did you mean ${suggestion}?`, undefined, `play ${suggestion}`)
   }
-  const sources = await loadLabs({ paths: [file], stdin: null, tags: [] })
+  const sources = await loadLabs({ paths: [file], stdin: null, tags: [], isListing: true })
   const [source] = sources
   if (source !== undefined && sources.length === 1) return source
   const examples = sources.slice(0, 3).map((one) => bundledLabName(resolve(one.file)) ?? one.file)
@@ -125,9 +132,9 @@ export async function readLesson(file: string): Promise<LabSource> {
 }
 
 /** Returns why the lesson cannot be played, or null. Lets a caller check before it closes the current lab. */
-export async function lessonLoadError(file: string): Promise<UsageError | null> {
+export async function lessonLoadError(file: string, { runsCode = true } = {}): Promise<UsageError | null> {
   try {
-    await checkServersOf(await readLesson(file))
+    if (runsCode || !(await findLesson(file)).isOutline) await checkServersOf(await readLesson(file))
     return null
   } catch (error) {
     if (error instanceof UsageError) return error

@@ -2,9 +2,11 @@
  * Stores each lesson's progress in its own file, which is replaced atomically. Saves of different lessons cannot conflict, and a corrupt
  * file affects only one lesson.
  */
-import { readdirSync, readFileSync } from 'node:fs'
+
+import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { writeFileAtomically } from '../../util/io/atomic-write.ts'
+import { readBounded } from '../../util/io/bounded-read.ts'
 import { systemReasonOf } from '../../util/io/environment-errors.ts'
 import { makeFolder } from '../../util/io/make-folder.ts'
 
@@ -29,7 +31,7 @@ export interface LessonProgress {
 }
 
 /** Size limit for a progress file, far above that of any valid one. */
-const MAX_FILE_LENGTH = 10_000
+const MAX_FILE_BYTES = 10_000
 const VERSION = 1
 
 export function progressFolder(state: string): string {
@@ -104,8 +106,7 @@ function lessonNameOf(file: string): string {
 
 function readProgressFile(file: string): LessonProgress | null {
   try {
-    const text = readFileSync(file, 'utf8')
-    return text.length > MAX_FILE_LENGTH ? null : validateProgress(JSON.parse(text))
+    return validateProgress(JSON.parse(readBounded(file, MAX_FILE_BYTES).toString()))
   } catch {
     return null
   }

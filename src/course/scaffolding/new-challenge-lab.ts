@@ -85,7 +85,7 @@ export function newChallengeLab(file: string): string[] {
   if (!file.endsWith('.md')) throw new UsageError(`a challenge is a Markdown file; name it ${file}.md`)
   writeNewFile(file, TEMPLATE)
   const name = shellQuote(file)
-  const commands = [`run ${name}`, `play ${name}`, `page ${name} --blank`, `mark submissions/ --key ${name} --csv marks.csv`]
+  const commands = [`run ${name}`, `play ${name}`, `page ${name}`, `mark submissions/ --key ${name} --csv marks.csv`]
   return [
     `wrote ${file}`,
     "check it, play it, pack it without its solution, and mark your students' links:",

@@ -1,8 +1,10 @@
 /** `splitbrain new --exercise NAME DIR`: copies a programming exercise without its solution. */
-import { existsSync, readFileSync } from 'node:fs'
+
+import { existsSync } from 'node:fs'
 import { basename, dirname, join, relative } from 'node:path'
 import { findMarkdownFiles, pathKindOf } from '../../lab/suites/markdown-files.ts'
 import { UsageError } from '../../lab/usage-error.ts'
+import { readBounded } from '../../util/io/bounded-read.ts'
 import { commandHint } from '../../util/io/command-hint.ts'
 import { makeFolder } from '../../util/io/make-folder.ts'
 import { findChallengeKey, findExercise, HIDDEN_STAGES, noExerciseMessage, RULES, SKELETON, SOLUTION } from '../exercise-lookup.ts'
@@ -20,7 +22,7 @@ export function newExercise(name: string, target: string): string[] {
   if (pathKindOf(target) === 'file') throw new UsageError(`${target} is a file. Name a folder for the exercise`)
   const isHandedOut = (path: string): boolean => pathKindOf(path) === 'file' && ![SOLUTION, HIDDEN_STAGES].includes(basename(path))
   const files = findMarkdownFiles(source, isHandedOut).map((path) => relative(source, path))
-  if (files.includes(RULES) && /\bhidden\s*:\s*true\b/.test(readFileSync(join(source, RULES), 'utf8')))
+  if (files.includes(RULES) && /\bhidden\s*:\s*true\b/.test(readBounded(join(source, RULES)).toString()))
     throw new UsageError(
       `the handout would show the hidden stage in ${join(source, RULES)}. Move that stage to ${HIDDEN_STAGES} in the same folder`,
     )
@@ -28,7 +30,7 @@ export function newExercise(name: string, target: string): string[] {
   if (taken !== undefined) throw new UsageError(`${taken} already exists`)
   for (const file of files) {
     makeFolder(dirname(join(target, file)))
-    writeNewFile(join(target, file), forStudent(file, readFileSync(join(source, file)), target))
+    writeNewFile(join(target, file), forStudent(file, readBounded(join(source, file)), target))
   }
   return [
     `wrote ${files.length} files to ${target}`,

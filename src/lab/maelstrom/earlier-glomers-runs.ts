@@ -1,6 +1,8 @@
 /** Finds how an earlier step of the challenges did, for a step that should improve on it. */
-import { readdirSync, readFileSync } from 'node:fs'
+
+import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
+import { readBounded } from '../../util/io/bounded-read.ts'
 import { STORE } from './results/store-folder.ts'
 import { readTestRecord } from './results/test-record.ts'
 
@@ -12,7 +14,7 @@ export function earlierMessagesPerOperation(baseDir: string, workload: string, s
     try {
       const { options, net } = readTestRecord(join(parent, name))
       if (options.challenge !== step) continue
-      const { status, operations } = JSON.parse(readFileSync(join(parent, name, 'result.json'), 'utf8'))
+      const { status, operations } = JSON.parse(readBounded(join(parent, name, 'result.json')).toString())
       if (status === 'passed') return net.servers.sent / (operations.ok + operations.fail + operations.info)
     } catch {
       // The folder holds an unfinished run, or one of Maelstrom itself.

@@ -1,9 +1,12 @@
 /** Reads and edits lab files and submissions in their own encoding. Text that is not UTF-8 or UTF-16 is read as Windows-1252. */
 
-import { readFileSync } from 'node:fs'
+import { readBounded } from '../../util/io/bounded-read.ts'
 import { writeFileAtomically } from '../../util/io/atomic-write.ts'
 import { rawPath } from '../../util/io/raw-paths.ts'
 import { decodeText, encodeText, SAVE_AS_UTF8, withBom } from '../../util/io/text-decoding.ts'
+
+/** Enough for the 2 million characters that a lab may have, in any encoding. */
+export const MAX_TEXT_BYTES = 8 * 2 ** 20
 
 export interface TextFile {
   /** The file's text, including any byte-order mark, because grading tables identify a submission by a fingerprint of the whole text. */
@@ -12,15 +15,15 @@ export interface TextFile {
   readonly foreign: boolean
 }
 
-/** Reads a file and detects its encoding. Throws BadText if the file is not text. */
+/** Reads a file and detects its encoding. Throws BadText if the file is not text, or is too large. */
 export function readTextFile(path: string): TextFile {
-  const decoded = decodeText(readFileSync(rawPath(path)), 'windows-1252')
+  const decoded = decodeText(readBounded(path, MAX_TEXT_BYTES), 'windows-1252')
   return { text: withBom(decoded), foreign: decoded.encoding === 'windows-1252' }
 }
 
 /** Edits a file, keeping all other bytes. Throws if it no longer holds `expectedText` or cannot encode the new text. */
 export function editTextFile(path: string, expectedText: string, change: (text: string) => string): void {
-  const before = decodeText(readFileSync(rawPath(path)), 'windows-1252')
+  const before = decodeText(readBounded(path, MAX_TEXT_BYTES), 'windows-1252')
   if (withBom(before) !== expectedText) throw new Error(`${path} was changed while the lab ran, so it was not updated; run --update again`)
   const text = change(before.text)
   if (text === before.text) return

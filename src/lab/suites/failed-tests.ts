@@ -1,12 +1,13 @@
 /** Stores what did not pass in the last `splitbrain run`, for `run --failed`. */
 
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { join, relative, resolve } from 'node:path'
 import { isTiming } from '../../protocol/timing-seed.ts'
 import { exitOfSuite } from '../../report/exit-codes.ts'
 import type { SuiteResult } from '../../report/result.ts'
 import { runName } from '../../report/run-name.ts'
 import { writeFileAtomically } from '../../util/io/atomic-write.ts'
+import { readBounded } from '../../util/io/bounded-read.ts'
 import { systemReasonOf } from '../../util/io/environment-errors.ts'
 import { parseJsonObject } from '../../util/io/json-lines.ts'
 import { makeLabDataFolder } from '../../util/io/lab-data-folder.ts'
@@ -69,7 +70,7 @@ export function failuresOf(planned: readonly SeededTest[], suites: readonly Suit
 export function readFailedTests(baseDir = '.'): readonly SeededTest[] {
   const file = recordIn(baseDir)
   if (!existsSync(file)) throw new UsageError('nothing to run: no earlier run is recorded in this folder. Run the labs without --failed')
-  const failed = parseJsonObject(readFileSync(file, 'utf8'))?.failed
+  const failed = parseJsonObject(readBounded(file).toString())?.failed
   if (!isTestList(failed)) throw new UsageError(`${file} is damaged. Run the labs without --failed`)
   const tests = (failed as SeededTest[]).map((test) => ({ ...test, file: resolve(baseDir, test.file) }))
   if (tests.length === 0) throw new UsageError('nothing to run: no lab failed in the last run')

@@ -1,5 +1,6 @@
 /** Finds the folder at which the paths in a lab begin. That is the lab's own, except for a shrunk lab that still lies in its run folder. */
-import { readFileSync, realpathSync } from 'node:fs'
+import { readBounded } from '../../util/io/bounded-read.ts'
+import { realpathSync } from 'node:fs'
 import { basename, dirname, join, relative, resolve } from 'node:path'
 import { attempt } from '../../util/attempt.ts'
 import { writeFileAtomically } from '../../util/io/atomic-write.ts'
@@ -11,7 +12,7 @@ const PROJECT_FILE = 'minimal.project'
 export function labFolderOf(file: string): string {
   const folder = resolve(dirname(file))
   if (basename(file) !== SHRUNK_LAB_FILE) return folder
-  return attempt(() => resolve(realpathSync(folder), readFileSync(join(folder, PROJECT_FILE), 'utf8').trimEnd())) ?? folder
+  return attempt(() => resolve(realpathSync(folder), readBounded(join(folder, PROJECT_FILE)).toString().trimEnd())) ?? folder
 }
 
 export function noteProjectOfShrunkLab(runFolder: string, project: string): void {

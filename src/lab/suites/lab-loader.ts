@@ -12,7 +12,7 @@ import type { LabWarning } from '../../report/warning.ts'
 import { SAVE_AS_UTF8, TextDecodingError } from '../../util/io/text-decoding.ts'
 import { displayPath } from '../../util/io/user-script-files.ts'
 import { DESCRIBE_THE_APP } from '../language/lab-file/front-matter.ts'
-import { isLabText, type LabContext, type LabParseResult, parseLab } from '../language/lab-file/lab-file-parser.ts'
+import { isLabText, type LabContext, parseLab } from '../language/lab-file/lab-file-parser.ts'
 import { firstNonAsciiCommandLine } from '../language/lab-file/lab-file-splitter.ts'
 import { describeLabProblem, type LabProblem, type LabRun, type ParsedLab as LabText } from '../language/lab-file/lab-file-types.ts'
 import { findSkippedBlocks } from '../language/lab-file/malformed-block-finder.ts'
@@ -25,8 +25,8 @@ import { bundledModesIn, withModes } from './bundled-modes.ts'
 import { readTextFile, type TextFile } from './encoding-aware-file.ts'
 import { mistakesOf } from './lab-mistakes.ts'
 import { findMarkdownFiles, isMarkdown, pathKindOf } from './markdown-files.ts'
-import { LabProtocols } from './protocol-file-loader.ts'
-import { findLabWithoutMode, findMisnamedLab, type SkippedLab } from './skipped-files.ts'
+import { LabProtocols, type ParsedWithProtocols } from './protocol-file-loader.ts'
+import { findLabWithoutMode, findMisnamedLab, headOf, type SkippedLab } from './skipped-files.ts'
 import { filterFlagsOf, selectsFile, selectsRun, type TestFilter } from './test-filter.ts'
 
 export interface LabSource {
@@ -36,6 +36,8 @@ export interface LabSource {
   readonly lab: LabText
   /** The user-written protocols that the lab names, as they were loaded when the lab was read. */
   readonly protocols?: readonly Mode[]
+  /** Set in a listing if the lab names a protocol file. Only its title, tags and configurations are then known. */
+  readonly isOutline?: true
 }
 
 export interface LabSelection extends Pick<LabContext, 'appSettings' | 'isListing' | 'overrides'>, TestFilter {
@@ -62,14 +64,33 @@ type OnOmission = (omission: Omission) => void
 
 export const labContext: LabContext = { modes: [...modes.values()], checkers: [...checkCatalog.values()] }
 
-/** Like `readLabs`, but also loads the protocol files that the labs name, which runs their code. */
+/**
+ * Like `readLabs`, but also loads the protocol files that the selected labs name, which runs their code. Whatever can be refused without
+ * that code is refused first. A listing loads none.
+ */
 export async function loadLabs(selection: LabSelection): Promise<readonly LabSource[]> {
-  const protocols = new LabProtocols(selection.mode)
-  const files: ParsedFile[] = []
   const omissions: Omission[] = []
-  for (const read of selection.paths.flatMap((path) => readLabFilesAt(path, selection, (omission) => omissions.push(omission))))
-    if (selectsFile(selection, read.file)) files.push({ ...read, ...(await parseForSelection(read, selection, protocols)) })
-  const labs = await configureLabs(selectLabs(files, selection, omissions), selection, protocols)
+  const files = selection.paths
+    .flatMap((path) => readLabFilesAt(path, selection, (omission) => omissions.push(omission)))
+    .filter(({ file }) => selectsFile(selection, file))
+  const withoutCode = new LabProtocols(selection.mode, { runsCode: false })
+  const chosen = selectLabs(await parseFiles(files, selection, withoutCode), selection, omissions)
+  const listed = checkLabs(await configureLabs(chosen, selection, withoutCode), selection)
+  if (selection.isListing === true || !chosen.some(({ isOutline }) => isOutline)) return listed
+  const withCode = new LabProtocols(selection.mode, { runsCode: true })
+  const chosenFiles = files.filter(({ file }) => chosen.some((source) => source.file === file))
+  const loaded = selectLabs(await parseFiles(chosenFiles, selection, withCode), { ...selection, note: () => {} }, [])
+  return checkLabs(await configureLabs(loaded, selection, withCode), selection)
+}
+
+async function parseFiles(files: readonly LabFile[], selection: LabSelection, loader: LabProtocols): Promise<readonly ParsedFile[]> {
+  const parsed: ParsedFile[] = []
+  for (const read of files) parsed.push({ ...read, ...(await parseForSelection(read, selection, loader)) })
+  return parsed
+}
+
+/** Returns the labs, or throws UsageError if one has a mistake or does not fit the command line. */
+function checkLabs(labs: readonly LabSource[], selection: LabSelection): readonly LabSource[] {
   const mistakes = selection.areTests === true ? labs.flatMap(describeMistakes) : []
   if (mistakes.length > 0) throw new UsageError([...new Set(mistakes)].join('\n'))
   const builtIn = selection.mode === undefined ? undefined : labs.find((lab) => !lab.protocols?.some(({ source }) => source !== undefined))
@@ -88,6 +109,7 @@ export async function loadLabs(selection: LabSelection): Promise<readonly LabSou
 }
 
 function describeMistakes(source: LabSource): readonly string[] {
+  if (source.isOutline) return []
   return source.lab.runs
     .flatMap((labRun) => mistakesOf(labRun, modeOf(source, labRun)))
     .map((mistake) => describeLabProblem({ ...mistake, file: source.file }))
@@ -100,11 +122,7 @@ export function modeOf(source: LabSource, labRun: LabRun): Mode {
 }
 
 /** A lab may be valid only in the command line's configurations, as `kill n7` is with `--nodes 7`. */
-async function parseForSelection(
-  { text, file }: LabFile,
-  selection: LabSelection,
-  loader: LabProtocols,
-): Promise<Omit<ParsedFile, keyof LabFile>> {
+async function parseForSelection({ text, file }: LabFile, selection: LabSelection, loader: LabProtocols): Promise<ParsedWithProtocols> {
   const context = { ...labContext, appSettings: selection.appSettings, isListing: selection.isListing }
   const asWritten = await loader.parseLab(text, file, context)
   const overrides = overridesFor(selection, file)
@@ -119,7 +137,7 @@ async function configureLabs(labs: readonly LabSource[], selection: LabSelection
   const problems: string[] = []
   for (const source of labs) {
     const { file, text, lab } = source
-    const { parsed, protocols } = await loader.parseLab(text, file, {
+    const { parsed, protocols, isOutline } = await loader.parseLab(text, file, {
       ...labContext,
       appSettings: selection.appSettings,
       isListing: selection.isListing,
@@ -128,9 +146,9 @@ async function configureLabs(labs: readonly LabSource[], selection: LabSelection
     })
     if (!parsed.ok) problems.push(...parsed.problems.map(describeLabProblem))
     else if (parsed.lab.runs.length === 0) continue
-    else if (selection.update === true && runNamesOf(parsed.lab).join() !== runNamesOf(lab).join())
+    else if (selection.update === true && !isOutline && runNamesOf(parsed.lab).join() !== runNamesOf(lab).join())
       problems.push(`${file}: --update must run exactly the lab's own configurations, since they share its answers. Select the whole lab`)
-    else configured.push({ ...source, lab: parsed.lab, protocols })
+    else configured.push({ ...source, lab: parsed.lab, protocols, ...(isOutline && { isOutline }) })
   }
   if (problems.length > 0) throw new UsageError(problems.join('\n'))
   return configured
@@ -166,9 +184,7 @@ export function readLabs(selection: LabSelection, protocols: readonly Mode[] = [
   )
 }
 
-interface ParsedFile extends LabFile, Pick<LabSource, 'protocols'> {
-  readonly parsed: LabParseResult
-}
+interface ParsedFile extends LabFile, ParsedWithProtocols {}
 
 function selectLabs(files: readonly ParsedFile[], selection: LabSelection, ofFiles: readonly Omission[]): readonly LabSource[] {
   const problems: string[] = []
@@ -180,11 +196,12 @@ function selectLabs(files: readonly ParsedFile[], selection: LabSelection, ofFil
     messages.add(message)
     return !isRepeat
   }
-  for (const { file, text, foreign, parsed, protocols = [] } of files) {
+  for (const { file, text, foreign, parsed, protocols, isOutline } of files) {
     const ambiguousLine = foreign ? firstNonAsciiCommandLine(text) : null
     if (ambiguousLine !== null)
       problems.push(`${file}:${ambiguousLine}: this line has characters that are not valid UTF-8: ${SAVE_AS_UTF8}`)
-    else if (parsed.ok) sources.push({ file, text, lab: parsed.lab, ...(protocols.length > 0 && { protocols }) })
+    else if (parsed.ok)
+      sources.push({ file, text, lab: parsed.lab, ...(protocols.length > 0 && { protocols }), ...(isOutline && { isOutline }) })
     else problems.push(...parsed.problems.filter(isNew).map(describeLabProblem))
   }
   const chosen = sources.filter(({ lab }) => selection.tags.length === 0 || lab.tags.some((tag) => selection.tags.includes(tag)))
@@ -215,7 +232,8 @@ function unknownTags(tags: readonly string[], sources: readonly LabSource[]): re
   return [...unknown.map((tag) => ({ message: unknownTagMessage([tag], sources) })), ...misspelt]
 }
 
-function skippedBlocks({ file, text, lab, protocols = [] }: LabSource): readonly Omission[] {
+function skippedBlocks({ file, text, lab, protocols = [], isOutline }: LabSource): readonly Omission[] {
+  if (isOutline) return []
   const ownModes = [...protocols, ...labContext.modes].filter(({ name }) => lab.runs.some(({ mode }) => mode === name))
   const isCommand = (line: string): boolean =>
     ownModes.some((mode) => {
@@ -264,15 +282,15 @@ function readLabFilesAt(named: string, { stdin }: LabSelection, omit: OnOmission
 }
 
 /**
- * Reads one lab file. `binary` says whether a binary file, like `._lab.md` from macOS, is skipped or is an error. Text that cannot be
- * decoded is always an error.
+ * Reads one lab file. `binary` says whether a binary file, like `._lab.md` from macOS, is skipped or is an error. That also holds
+ * for a huge document that does not begin like a lab. Text that cannot be decoded is always an error.
  */
 function labFileAt(path: string, binary: 'skip' | 'refuse'): readonly LabFile[] {
   try {
     return [{ file: displayPath(path), ...readTextFile(path) }]
   } catch (error) {
     if (!(error instanceof TextDecodingError)) throw error
-    if (error.kind === 'binary' && binary === 'skip') return []
+    if (binary === 'skip' && (error.kind === 'binary' || (error.kind === 'size' && !isLabText(headOf(path))))) return []
     throw new UsageError(error.in(displayPath(path)))
   }
 }

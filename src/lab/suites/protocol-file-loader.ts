@@ -2,22 +2,32 @@
 
 import { resolve } from 'node:path'
 import { loadMode, ModeLoadError } from '../../modes/load-mode.ts'
-import { isModePath } from '../../modes/mode-path.ts'
+import { isModePath, isProtocolPath, listedNameOf } from '../../modes/mode-path.ts'
+import { raft } from '../../modes/raft/mode.ts'
 import type { Mode } from '../../protocol/mode.ts'
-import { type LabContext, type LabParseResult, parseLab } from '../language/lab-file/lab-file-parser.ts'
+import { type LabContext, type LabParseResult, outlineLab, parseLab } from '../language/lab-file/lab-file-parser.ts'
 import { labFolderOf } from './lab-folder.ts'
+
+export interface ParsedWithProtocols {
+  readonly parsed: LabParseResult
+  readonly protocols: readonly Mode[]
+  /** Whether a protocol file was not loaded, so that the lab can only be listed. */
+  readonly isOutline?: true
+}
 
 export class LabProtocols {
   /** Caches each loaded protocol, or its error, by absolute path or mode name, so that a protocol used by many labs is compiled once. */
   readonly #loaded = new Map<string, Mode | string>()
   readonly #replacement: string | undefined
+  readonly #runsCode: boolean
 
-  /** `replacement` is a file that stands in for every protocol file that a lab names. */
-  constructor(replacement?: string) {
+  /** `replacement` is a file that stands in for every protocol file that a lab names. Without `runsCode`, no protocol file is loaded. */
+  constructor(replacement: string | undefined, { runsCode }: { readonly runsCode: boolean }) {
+    this.#runsCode = runsCode
     this.#replacement = replacement
   }
 
-  async parseLab(text: string, file: string, context: LabContext): Promise<{ parsed: LabParseResult; protocols: readonly Mode[] }> {
+  async parseLab(text: string, file: string, context: LabContext): Promise<ParsedWithProtocols> {
     const wanted = new Set<string>()
     const named = new Map<string, Mode>()
     const protocolAt = (written: string): Mode | string => {
@@ -33,12 +43,23 @@ export class LabProtocols {
       return mode
     }
     const parsed = parseLab(text, file, { ...context, protocolAt })
-    if (wanted.size === 0) return { parsed, protocols: [...named.values()] }
-    for (const path of wanted)
-      this.#loaded.set(
-        path,
-        await loadMode(path).catch((error) => (error instanceof ModeLoadError ? error.message : Promise.reject(error))),
-      )
-    return this.parseLab(text, file, context)
+    if (wanted.size > 0) {
+      for (const path of wanted) this.#loaded.set(path, await this.#load(path))
+      return this.parseLab(text, file, context)
+    }
+    const hasStandIn = !this.#runsCode && [...named.keys()].some(isProtocolPath)
+    const outline = hasStandIn ? outlineLab(text, file, { ...context, protocolAt }) : null
+    const protocols = [...named.values()]
+    return outline === null ? { parsed, protocols } : { parsed: { ok: true, lab: outline }, protocols, isOutline: true }
   }
+
+  async #load(path: string): Promise<Mode | string> {
+    if (!this.#runsCode && isProtocolPath(path)) return standInFor(path)
+    return loadMode(path).catch((error) => (error instanceof ModeLoadError ? error.message : Promise.reject(error)))
+  }
+}
+
+/** The parser needs a mode. An outline uses only its name and its path. */
+function standInFor(path: string): Mode {
+  return { ...raft, name: listedNameOf(path), source: { path, compiled: '' } }
 }

@@ -52,7 +52,7 @@ function isMisspeltMode(line: string): boolean {
 }
 
 /** Returns an empty text for a file that cannot be read: nothing suggests that it is a lab. */
-function headOf(path: string): string {
+export function headOf(path: string): string {
   try {
     const descriptor = openSync(rawPath(path), 'r')
     try {

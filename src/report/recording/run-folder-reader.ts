@@ -1,12 +1,13 @@
 /** Reads a run folder into the data for its report. Files are read again, since the time windows to draw are known only after one pass. */
 
-import { readFile } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import { validateEvent } from '../../events/event-schema.ts'
 import type { KnownEvent } from '../../events/event-types.ts'
 import { type SavedSteps, STEPS_FILE } from '../../events/saved-steps.ts'
 import { isEarlierWrite } from '../../history/earlier-run-writes.ts'
 import { WRITE } from '../../models/id-workload.ts'
+import { attempt } from '../../util/attempt.ts'
+import { readBounded } from '../../util/io/bounded-read.ts'
 import { lastTimeNs, readJsonLineBatches, readJsonLines, type SkippedLines } from '../../util/io/json-lines.ts'
 import { OutageTracker } from '../outage.ts'
 import { isRunOpen } from '../run-lookup.ts'
@@ -176,5 +177,5 @@ function labOf(text: string | null, result: SavedResult | null): LabText | null 
 }
 
 async function readOrNull(path: string): Promise<string | null> {
-  return readFile(path, 'utf8').catch(() => null)
+  return attempt(() => readBounded(path).toString()) ?? null
 }

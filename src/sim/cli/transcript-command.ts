@@ -2,8 +2,8 @@
  * `splitbrain sim --transcript FILE`: runs a file of commands and expected output in the simulator, and prints it with the actual output.
  */
 
-import { readFileSync } from 'node:fs'
 import { exit } from '../../util/exit-code-table.ts'
+import { readBounded } from '../../util/io/bounded-read.ts'
 import { EnvironmentFailure, systemReasonOf } from '../../util/io/environment-errors.ts'
 import { TranscriptError } from '../transcript/interpreter.ts'
 import { type ModeLoader, playTranscript } from '../transcript/player.ts'
@@ -17,7 +17,7 @@ export async function runTranscriptCommand(
 ): Promise<number> {
   let text: string
   try {
-    text = readFileSync(file, 'utf8')
+    text = readBounded(file).toString()
   } catch (cause) {
     throw new EnvironmentFailure(`cannot read ${file}: ${systemReasonOf(cause)}`, cause)
   }

@@ -1,6 +1,7 @@
 /** Saves a schedule as a file, with its start state and the outcome of each step, and reads such a file. */
 
-import { existsSync, readFileSync, statSync } from 'node:fs'
+import { readBounded } from '../../util/io/bounded-read.ts'
+import { existsSync, statSync } from 'node:fs'
 import { dirname, join, relative, resolve, sep } from 'node:path'
 import { FOLDER_SCHEDULE, MAX_SAVED_STEPS, type SavedSteps } from '../../events/saved-steps.ts'
 import { stepDetails } from '../../events/step-text.ts'
@@ -177,7 +178,7 @@ function readText(file: string): string {
     const stats = statSync(file, { throwIfNoEntry: false }) ?? refuse(`there is no ${file}`)
     if (!stats.isFile()) refuse(`${file} is not a file`)
     if (stats.size > MAX_SCHEDULE_BYTES) refuse(`${file} is too large: a schedule file has at most ${MAX_SCHEDULE_BYTES / 2 ** 20} MB`)
-    return decodeText(readFileSync(file), 'refuse').text
+    return decodeText(readBounded(file, MAX_SCHEDULE_BYTES), 'refuse').text
   } catch (error) {
     if (error instanceof ScheduleFileError) throw error
     return refuse(error instanceof TextDecodingError ? error.in(file) : `cannot read ${file}: ${systemReasonOf(error)}`)

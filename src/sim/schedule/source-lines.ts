@@ -1,9 +1,10 @@
 /** Shows the source of a handler. */
-import { readFileSync } from 'node:fs'
+
 import { dirname, resolve } from 'node:path'
 import type { HandlerCall } from '../../events/step-types.ts'
 import { packagePath } from '../../package.ts'
 import type { Mode } from '../../protocol/mode.ts'
+import { readBounded } from '../../util/io/bounded-read.ts'
 
 const LINES_BEFORE = 2
 const MAX_LINES = 60
@@ -36,7 +37,8 @@ function isComplete(line: string): boolean {
 
 function readLines(path: string): string[] | null {
   try {
-    return readFileSync(path, 'utf8')
+    return readBounded(path)
+      .toString()
       .replace(/^\ufeff/, '')
       .split(/\r\n|\r|\n/)
   } catch {

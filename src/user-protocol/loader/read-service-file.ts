@@ -1,8 +1,10 @@
 /** Reads the YAML file that describes a user's own service. It runs nothing. */
-import { readFileSync, statSync } from 'node:fs'
+
+import { statSync } from 'node:fs'
 import { basename, extname, resolve } from 'node:path'
 import { ModeLoadError } from '../../protocol/mode-load-error.ts'
 import { messageOf } from '../../util/error-message.ts'
+import { readBounded } from '../../util/io/bounded-read.ts'
 import { noteInputFile } from '../../util/io/input-files.ts'
 import { decodeText } from '../../util/io/text-decoding.ts'
 import { displayPath, withPathInErrors } from '../../util/io/user-script-files.ts'
@@ -30,7 +32,7 @@ export function readServiceFile(file: string, baseDir: string): ServiceFile {
       throw new Error(
         `${shownPath} is too large: the limit for a service file is 64 KiB. Keep long texts in other files, and copy them in the "init" step`,
       )
-    const { text } = withPathInErrors(path, () => decodeText(readFileSync(path), 'refuse'))
+    const { text } = withPathInErrors(path, () => decodeText(readBounded(path, MAX_SERVICE_FILE_BYTES), 'refuse'))
     return { path, stem: basename(path, extname(path)), text }
   } catch (error) {
     throw new ModeLoadError(messageOf(error))

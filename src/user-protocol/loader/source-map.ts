@@ -1,6 +1,7 @@
 /** Gives a debugger the user's own text of a compiled file. */
-import { readFileSync } from 'node:fs'
+
 import { pathToFileURL } from 'node:url'
+import { readBounded } from '../../util/io/bounded-read.ts'
 import { IS_INSPECTOR_OPEN } from '../../util/io/inspector-state.ts'
 
 /** Returns the comment with the file's source map; an empty text without a debugger. Compiling keeps each line's number. */
@@ -15,7 +16,7 @@ export function sourceMapComment(path: string, code: string): string {
 /** A saved run has its compiled code, but the file may be gone. */
 function readText(path: string): string | null {
   try {
-    return readFileSync(path, 'utf8')
+    return readBounded(path).toString()
   } catch {
     return null
   }

@@ -29,7 +29,7 @@ export const SAVE_AS_UTF8 = 'save the file as UTF-8 (in most editors: Save as, E
 
 export class TextDecodingError extends Error {
   override readonly name = 'BadText'
-  readonly kind: 'encoding' | Exclude<FileFormat['kind'], 'text'>
+  readonly kind: 'encoding' | 'size' | Exclude<FileFormat['kind'], 'text'>
   /** The line number, from 1; 0 if the error concerns the whole file. */
   readonly line: number
   readonly why: string

@@ -1,6 +1,7 @@
 /** Reads a user's script files, lists the paths that their imports may mean, and formats file paths for error messages. */
-import { readFileSync } from 'node:fs'
+
 import { relative } from 'node:path'
+import { readBounded } from './bounded-read.ts'
 import { systemReasonOf } from './environment-errors.ts'
 import { decodeText, TextDecodingError } from './text-decoding.ts'
 
@@ -27,7 +28,7 @@ export function withPathInErrors<T>(path: string, read: () => T): T {
 
 /** Reads a source file. Falls back to Windows-1252, since scripts with comments in that encoding are common. */
 export function readScript(path: string): string {
-  return withPathInErrors(path, () => decodeText(readFileSync(path), 'windows-1252').text)
+  return withPathInErrors(path, () => decodeText(readBounded(path), 'windows-1252').text)
 }
 
 const IMPLIED_EXTENSIONS = ['.ts', '.mts', '.js', '.mjs', '.tsx', '.jsx', '.cts', '.cjs', '.json']

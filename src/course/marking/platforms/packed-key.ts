@@ -1,11 +1,12 @@
 /** Collects the files of a key that an autograder needs. They hold no solution. */
 
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { policyViolation } from '../../../lab/language/forbidden-commands.ts'
 import { readMarkdown } from '../../../lab/language/lab-file/lab-file-splitter.ts'
 import { UsageError } from '../../../lab/usage-error.ts'
 import { findModeEntry } from '../../../modes/mode-table.ts'
+import { readBounded } from '../../../util/io/bounded-read.ts'
 import { splitLines } from '../../../util/markdown/front-matter.ts'
 import { CHALLENGES, findChallengeKey, findExercise, HIDDEN_STAGES, noExerciseMessage, SKELETON } from '../../exercise-lookup.ts'
 import { type AnswerKey, loadAnswerKey } from '../answer-key.ts'
@@ -127,5 +128,5 @@ function withoutQuestions(text: string): string {
 function filesIn(folder: string, names: readonly string[]): PackedFile[] {
   return names
     .filter((name) => existsSync(join(folder, name)))
-    .map((name) => ({ name, content: repairScript(name, readFileSync(join(folder, name))) }))
+    .map((name) => ({ name, content: repairScript(name, readBounded(join(folder, name))) }))
 }

@@ -1,10 +1,12 @@
 /** Reads a programming exercise: its separately marked stages, and the teacher's files that a submission may import. */
-import { readdirSync, readFileSync } from 'node:fs'
+
+import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathKindOf } from '../../../lab/suites/markdown-files.ts'
 import { UsageError } from '../../../lab/usage-error.ts'
 import { loadExports } from '../../../modes/load-mode.ts'
 import type { Stage } from '../../../protocol/public/types.ts'
+import { readBounded } from '../../../util/io/bounded-read.ts'
 import { HIDDEN_STAGES, RULES, SKELETON, SOLUTION } from '../../exercise-lookup.ts'
 
 export interface ExerciseStage extends Stage {
@@ -33,11 +35,15 @@ export async function readExercise(folder: string): Promise<Exercise> {
     if (mistake !== null) throw new UsageError(`${file}: ${mistake}`)
     for (const [at, stage] of (own as Stage[]).entries()) stages.push({ hidden: name === HIDDEN_STAGES, ...stage, origin: [name, at] })
   }
-  const names = readdirSync(folder)
+  return { folder, stages, provided: new Map(providedNames(folder).map((name) => [name, readBounded(join(folder, name)).toString()])) }
+}
+
+/** The names of the files that a submission is marked beside. */
+export function providedNames(folder: string): string[] {
+  return readdirSync(folder)
     .filter((name) => /\.(?:m?[jt]s|json)$/.test(name) && name !== SKELETON && name !== SOLUTION)
     .filter((name) => pathKindOf(join(folder, name)) === 'file')
     .sort()
-  return { folder, stages, provided: new Map(names.map((name) => [name, readFileSync(join(folder, name), 'utf8')])) }
 }
 
 export function mistakeInStages(stages: unknown): string | null {

@@ -15,7 +15,7 @@ import { findSubmissions, programSubmissions, type SubmissionFile } from '../sub
 import { groupByStudent } from '../submissions/student-grouping.ts'
 import { chooseProgram, programRanker } from '../submissions/upload-choice.ts'
 import { fingerprintsOf } from '../submissions/work-fingerprint.ts'
-import { type Exercise, readExercise } from './exercise-loader.ts'
+import { type Exercise, providedNames, readExercise } from './exercise-loader.ts'
 import { refuseSolvedSkeleton } from './skeleton-check.ts'
 import { copySubmission, stagingFolder, writeStageFile } from './stage-file-generator.ts'
 import { limitsFor, type StageLimits, type StageOptions } from './stage-messages-and-limits.ts'
@@ -36,10 +36,9 @@ export async function markPrograms(
 ): Promise<MarkResult> {
   if (request.seeds !== undefined || request.seedFromName)
     throw new UsageError(`--seeds and --seed-from apply only to labs. The seeds of an exercise are set in its file ${RULES}`)
-  const exercise = await readExercise(folder)
-  const provided = [...exercise.provided.keys()]
-  const found = findSubmissions(request.solutions, [join(folder, RULES)], programSubmissions(provided))
+  const found = findSubmissions(request.solutions, [join(folder, RULES)], programSubmissions(providedNames(folder)))
   const files = request.single === undefined ? found : chooseProgram(found, request.solutions, folder)
+  const exercise = await readExercise(folder)
   const lab = sanitiseLine(basename(folder))
   const rank = programRanker(folder)
   const fitOf = ({ content, path }: SubmissionFile): number => (content.ok ? 1 + rank(content.text, basename(path)) : 0)
@@ -73,7 +72,7 @@ export async function markPrograms(
       expected: 'a .ts or .js file',
       warnings: classWork.warnings,
     },
-    inputs: provided.map((name) => join(folder, name)),
+    inputs: providedNames(folder).map((name) => join(folder, name)),
     labs: [{ lab, marker }],
     names: classWork.files,
   }

@@ -1,8 +1,9 @@
 /** Implements `splitbrain sim --stage`: sets up one stage of a programming exercise in the same way as `splitbrain mark`. */
-import { readFileSync } from 'node:fs'
+
 import { dirname, relative, resolve } from 'node:path'
 import { pathKindOf } from '../../../lab/suites/markdown-files.ts'
 import { UsageError } from '../../../lab/usage-error.ts'
+import { readBounded } from '../../../util/io/bounded-read.ts'
 import { findExercise, noExerciseMessage, RULES } from '../../exercise-lookup.ts'
 import { readExercise } from './exercise-loader.ts'
 import { copySubmission, stagingFolder, writeStageFile } from './stage-file-generator.ts'
@@ -28,7 +29,7 @@ export async function prepareStage(
     throw new UsageError(`there is no stage ${stage}. The stages: ${names.map((name, at) => `${at + 1} ${name}`).join(', ')}`)
   const path = resolve(file)
   const folder = stagingFolder(process.cwd(), [path, key === undefined ? null : found])
-  const submission = key === undefined ? path : copySubmission(folder, exercise, path, readFileSync(path, 'utf8'))
+  const submission = key === undefined ? path : copySubmission(folder, exercise, path, readBounded(path).toString())
   const mode = writeStageFile(folder, submission, exercise, index)
   return {
     mode: `./${relative(process.cwd(), mode)}`,

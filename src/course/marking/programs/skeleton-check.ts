@@ -1,8 +1,10 @@
 /** Refuses a programming exercise whose stages cannot tell the starter code from a solution. */
-import { readFileSync, rmSync } from 'node:fs'
+
+import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathKindOf } from '../../../lab/suites/markdown-files.ts'
 import { UsageError } from '../../../lab/usage-error.ts'
+import { readBounded } from '../../../util/io/bounded-read.ts'
 import { RULES, SKELETON } from '../../exercise-lookup.ts'
 import type { MarkRequest } from '../marking-types.ts'
 import type { Exercise } from './exercise-loader.ts'
@@ -20,7 +22,7 @@ export async function refuseSolvedSkeleton(
   if (pathKindOf(skeleton) !== 'file') return
   const folder = stagingFolder(baseDir, [skeleton, process.pid])
   try {
-    const copy = copySubmission(folder, exercise, skeleton, readFileSync(skeleton, 'utf8'))
+    const copy = copySubmission(folder, exercise, skeleton, readBounded(skeleton).toString())
     for (const [index, { name, seeds }] of exercise.stages.entries()) {
       const stageFile = writeStageFile(folder, copy, exercise, index)
       const outcome = await runStage(stageFile, seeds, limitsFor(seeds, patience, memoryMb), signal)

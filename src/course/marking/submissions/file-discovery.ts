@@ -1,12 +1,13 @@
 /** Finds the submission files under the given paths, and derives a unique name for each. */
 
-import { readFileSync, type Stats, statSync } from 'node:fs'
+import { type Stats, statSync } from 'node:fs'
 import { basename, dirname, resolve, sep } from 'node:path'
 import { firstNonAsciiCommandLine } from '../../../lab/language/lab-file/lab-file-splitter.ts'
 import { readTextFile } from '../../../lab/suites/encoding-aware-file.ts'
 import { findMarkdownFiles, isMarkdown, listSubfolders, pathKindOf, stripMarkdownExtension } from '../../../lab/suites/markdown-files.ts'
 import { UsageError } from '../../../lab/usage-error.ts'
 import { messageOf } from '../../../util/error-message.ts'
+import { readBounded } from '../../../util/io/bounded-read.ts'
 import { rawPath } from '../../../util/io/raw-paths.ts'
 import { SAVE_AS_UTF8, TextDecodingError } from '../../../util/io/text-decoding.ts'
 import { displayPath } from '../../../util/io/user-script-files.ts'
@@ -133,7 +134,7 @@ function hasTodo(text: string): boolean {
 
 /** Safari saves a link as a binary property list, which holds the URL in ASCII. */
 function readText(path: string): { readonly text: string; readonly foreign: boolean } {
-  const bytes = /\.webloc$/i.test(path) ? readFileSync(rawPath(path), 'latin1') : ''
+  const bytes = /\.webloc$/i.test(path) ? readBounded(path, MAX_FILE_BYTES).toString('latin1') : ''
   return bytes.startsWith('bplist') ? { text: bytes.replace(/[^ -~]/g, ' '), foreign: false } : readTextFile(path)
 }
 

@@ -1,7 +1,8 @@
 /** Chooses the file to mark in one student's upload, which may hold the whole handout, old copies and documents. */
 
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { basename, join, sep } from 'node:path'
+import { readBounded } from '../../../util/io/bounded-read.ts'
 import { realPathOf } from '../../../util/io/raw-paths.ts'
 import { SKELETON } from '../../exercise-lookup.ts'
 import { todoFences } from '../exercise-block-finder.ts'
@@ -18,7 +19,7 @@ export function chooseProgram(files: readonly SubmissionFile[], upload: readonly
 export function programRanker(exercise: string): (text: string, name: string) => number {
   // The handout adds a `/// <reference` line, and an editor may change the line ends.
   const codeOf = (text: string): string => text.replace(/^\/\/\/.*/gm, '').replace(/\s+/g, '')
-  const skeleton = existsSync(join(exercise, SKELETON)) ? codeOf(readFileSync(join(exercise, SKELETON), 'utf8')) : null
+  const skeleton = existsSync(join(exercise, SKELETON)) ? codeOf(readBounded(join(exercise, SKELETON)).toString()) : null
   return (text, name) => {
     const isProtocol = /\bexport\s+default\b|\bdefault\s*\}/.test(text) && !/\.config\.\w+$/.test(name)
     return !isProtocol ? 0 : codeOf(text) === skeleton ? 1 : name === SKELETON ? 3 : 2

@@ -54,8 +54,10 @@ export interface FrontMatterContext {
   readonly protocolAt?: ProtocolLookup
   /** The settings of an application, from the command line. They override the front matter in modes with real servers. */
   readonly appSettings?: readonly AppOverride[] | undefined
-  /** Whether the lab is only listed, so that one which tests any application needs no description of it. */
+  /** Whether the lab is only listed. Its protocol file is then not loaded, and a lab for any application needs no description of it. */
   readonly isListing?: boolean | undefined
+  /** Whether a mode is a stand-in, so that a matrix may have names which only the real protocol knows. */
+  readonly isOutline?: boolean
   readonly overrides?: ConfigurationOverrides | undefined
   /** Selects runs by the name of their configuration or mode. The others are not validated. */
   readonly selects?: (name: string) => boolean
@@ -162,7 +164,7 @@ function setsStrictOff({ mode, given }: FrontMatter['runs'][number]): boolean {
 function chooseRuns(
   labModes: readonly Mode[],
   matrix: Entry | undefined,
-  { modes, protocolAt, overrides, selects = () => true }: FrontMatterContext,
+  { modes, protocolAt, overrides, isOutline, selects = () => true }: FrontMatterContext,
   report: (message: string, nearest?: string) => void,
 ): readonly PlannedRun[] | null {
   const findMode = (name: string): Mode => labModes.find((mode) => mode.name === name) ?? requireMode(modes, name, 1, protocolAt)
@@ -172,7 +174,7 @@ function chooseRuns(
   })
   if (planned.ok) return planned.value.filter(({ mode, configuration }) => selects(configuration?.name ?? mode.name))
   report(planned.error.message, planned.error.nearest)
-  return null
+  return isOutline === true ? labModes.map((mode) => ({ mode })) : null
 }
 
 /** A lab's own matrix must cover exactly the lab's modes, so that no mode's blocks drop out unnoticed. */

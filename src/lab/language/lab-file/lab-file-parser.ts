@@ -77,6 +77,14 @@ export function parseLab(text: string, file: string, context: LabContext): LabPa
   return { ok: false, problems: problems.sort((a, b) => a.line - b.line) }
 }
 
+/**
+ * Reads a lab whose protocol is not loaded, for its title, tags and configurations. Only the protocol knows its settings and commands, so
+ * problems are ignored, and the result must never run. Returns null if the front matter cannot be read.
+ */
+export function outlineLab(text: string, file: string, context: LabContext): ParsedLab | null {
+  return readLab(text, file, { ...context, isOutline: true }, () => {})
+}
+
 function readLab(text: string, file: string, context: LabContext, report: ProblemReporter): ParsedLab | null {
   const pieces = readMarkdown(text)
   const first = pieces[0]

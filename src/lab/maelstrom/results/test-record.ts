@@ -1,6 +1,7 @@
 /** Defines test.json: what `maelstrom analyze` needs besides the history to judge a stored run again. */
-import { readFileSync } from 'node:fs'
+
 import { join } from 'node:path'
+import { readBounded } from '../../../util/io/bounded-read.ts'
 import { parseJsonObject } from '../../../util/io/json-lines.ts'
 import { boolean, fields, list, nullable, number, optional, text } from '../../../util/schema.ts'
 import { UsageError } from '../../usage-error.ts'
@@ -78,7 +79,7 @@ export function readTestRecord(folder: string): TestRecord {
   const file = join(folder, TEST_RECORD_FILE)
   let record: unknown
   try {
-    record = parseJsonObject(readFileSync(file, 'utf8'))
+    record = parseJsonObject(readBounded(file).toString())
   } catch {
     throw new UsageError(`${folder} is not a finished run of splitbrain maelstrom test: ${file} cannot be read`)
   }

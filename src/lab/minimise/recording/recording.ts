@@ -1,6 +1,5 @@
 /** Reads from a run folder what a replay needs: the settings, the commands, the load's requests, and the violations. */
 
-import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { LabEvent } from '../../../events/event-types.ts'
 import type { HistoryEvent } from '../../../history/event-types.ts'
@@ -11,6 +10,8 @@ import type { EndpointId } from '../../../protocol/machine.ts'
 import type { Mode, Settings } from '../../../protocol/mode.ts'
 import { parseSavedResult } from '../../../report/recording/saved-result-schema.ts'
 import type { SuiteResult } from '../../../report/result.ts'
+import { attempt } from '../../../util/attempt.ts'
+import { readBounded } from '../../../util/io/bounded-read.ts'
 import { readJsonLines } from '../../../util/io/json-lines.ts'
 import { printCommand } from '../../language/command-parts.ts'
 import { optionsFromSettings } from '../../run/options-from-settings.ts'
@@ -56,14 +57,19 @@ export interface Recording {
 
 const NEEDED_EVENTS = new Set(['started', 'answer', 'scheduled', 'fault', 'undone', 'cluster', 'node', 'check', 'broken', 'always', 'exit'])
 
-/** Rejects with a UsageError if the folder holds no run that a lab can repeat. */
-export async function readRecording(folder: string, knownMode?: Mode): Promise<Recording> {
+/** Rejects with a UsageError if the folder holds no run that a lab can repeat. `refuse` may throw before the run's protocol is loaded. */
+export async function readRecording(
+  folder: string,
+  knownMode?: Mode,
+  refuse?: (found: Recording['violations']) => void,
+): Promise<Recording> {
   const events = await readLines<LabEvent>(join(folder, 'events.jsonl'), ({ type }) => NEEDED_EVENTS.has(type))
   const started = events.find(({ type }) => type === 'started')
   if (started?.settings === undefined) throw new UsageError(`${folder} holds no run of a lab's cluster, so it cannot be minimised`)
   const history = await readLines<HistoryEvent>(join(folder, 'history.jsonl'), ({ process }) => process !== undefined)
-  const result = parseSavedResult(await readFile(join(folder, 'result.json'), 'utf8').catch(() => null))
+  const result = parseSavedResult(attempt(() => readBounded(join(folder, 'result.json')).toString()) ?? null)
   const violations = recordedViolations(result, events, history)
+  refuse?.(violations)
   const real = readMaskedSettings(folder)
   // A run without a violation has not saved its real settings, and is never replayed.
   const settings = violations.length === 0 ? (started.settings as Settings) : realSettingsOf(started, real)

@@ -2,10 +2,12 @@
  * Persists the counters that number each start of a client or of the load generator. Dynamo's write ids contain these numbers, so they must
  * not repeat after a resume.
  */
-import { existsSync, readFileSync } from 'node:fs'
+
+import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { messageOf } from '../../../util/error-message.ts'
 import { writeFileAtomically } from '../../../util/io/atomic-write.ts'
+import { readBounded } from '../../../util/io/bounded-read.ts'
 import { EnvironmentFailure } from '../../../util/io/environment-errors.ts'
 
 export interface IncarnationCounters {
@@ -39,7 +41,7 @@ export class ClientIncarnations {
 export function readClientIncarnations(folder: string): IncarnationCounters | null {
   const file = counterFileIn(folder)
   if (!existsSync(file)) return null
-  const { clients, loads } = JSON.parse(readFileSync(file, 'utf8'))
+  const { clients, loads } = JSON.parse(readBounded(file).toString())
   if (!Number.isSafeInteger(clients) || !Number.isSafeInteger(loads)) throw new RangeError(`${file} has no incarnation numbers`)
   return { clients, loads }
 }

@@ -1,11 +1,13 @@
 /** Compiles a file and all that it imports, into the tables of a `CompiledProtocol`. It runs none of them. */
-import { readFileSync, statSync } from 'node:fs'
+
+import { statSync } from 'node:fs'
 import { isBuiltin } from 'node:module'
 import { sep } from 'node:path'
 import { parse } from 'acorn'
 import { ModeLoadError } from '../../../protocol/mode-load-error.ts'
 import { attempt } from '../../../util/attempt.ts'
 import { messageOf } from '../../../util/error-message.ts'
+import { readBounded } from '../../../util/io/bounded-read.ts'
 import { noteInputFile } from '../../../util/io/input-files.ts'
 import { isTypeScript } from '../../../util/io/transpiler/transpile.ts'
 import { displayPath, readScript } from '../../../util/io/user-script-files.ts'
@@ -122,7 +124,9 @@ export class ModuleGraph {
 
   /** With `wanted`, an index that only re-exports is reduced to these names. */
   #addPackageFile(path: string, wanted: readonly string[] | null): string {
-    const text = readFileSync(path, 'utf8').replace(/^\ufeff/, '')
+    const text = readBounded(path)
+      .toString()
+      .replace(/^\ufeff/, '')
     const pruned = wanted === null || wanted.length === 0 ? undefined : pruneIndex(text, wanted)
     const key = pruned === undefined ? path : `${path}?${wanted}`
     if (Object.hasOwn(this.#tables.packages, key)) return key

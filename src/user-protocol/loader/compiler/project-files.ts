@@ -1,10 +1,11 @@
 /** Finds the tsconfig and the package.json that apply to a file. One instance serves one compilation, so a later one sees edits. */
 
-import { readFileSync, statSync } from 'node:fs'
+import { statSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
 import { createFilesMatcher, createPathsMatcher, findTsconfig, parseTsconfig, type TsConfigJson, type TsConfigResult } from 'get-tsconfig'
 import { attempt } from '../../../util/attempt.ts'
 import { messageOf } from '../../../util/error-message.ts'
+import { readBounded } from '../../../util/io/bounded-read.ts'
 import { noteInputFile } from '../../../util/io/input-files.ts'
 import { parseJsonObject } from '../../../util/io/json-lines.ts'
 import { displayPath } from '../../../util/io/user-script-files.ts'
@@ -56,7 +57,7 @@ export class ProjectFiles {
     if (folder === path || basename(folder) === 'node_modules') return {}
     const file = join(folder, 'package.json')
     const manifest =
-      this.#manifests.get(folder) ?? (isFile(file) ? (parseJsonObject(readFileSync(file, 'utf8')) ?? {}) : this.manifestOf(folder))
+      this.#manifests.get(folder) ?? (isFile(file) ? (parseJsonObject(readBounded(file).toString()) ?? {}) : this.manifestOf(folder))
     this.#manifests.set(folder, manifest)
     return manifest
   }

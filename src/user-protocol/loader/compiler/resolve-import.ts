@@ -1,11 +1,12 @@
 /** Finds the file that a specifier names: by Node's algorithms, with the aliases and the implied extensions of TypeScript. */
 
-import { readFileSync, realpathSync } from 'node:fs'
+import { realpathSync } from 'node:fs'
 import { createRequire, isBuiltin } from 'node:module'
 import { dirname, isAbsolute, relative, resolve, sep } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { moduleResolve } from 'import-meta-resolve'
 import { attempt } from '../../../util/attempt.ts'
+import { readBounded } from '../../../util/io/bounded-read.ts'
 import { noteInputFile } from '../../../util/io/input-files.ts'
 import { parseJsonObject } from '../../../util/io/json-lines.ts'
 import { importCandidates } from '../../../util/io/user-script-files.ts'
@@ -81,6 +82,6 @@ function findModule(path: string, request: ImportRequest): string | undefined {
   const file = importCandidates(path.endsWith('/') ? `${path}index` : path, request).find(isFile)
   if (file !== undefined && !(request.prefersMain && dirname(file) === resolve(path))) return file
   const manifest = resolve(path, 'package.json')
-  const main = isFile(manifest) ? parseJsonObject(readFileSync(manifest, 'utf8'))?.main : undefined
+  const main = isFile(manifest) ? parseJsonObject(readBounded(manifest).toString())?.main : undefined
   return (typeof main === 'string' ? importCandidates(resolve(path, main)).find(isFile) : undefined) ?? file
 }
