@@ -2,6 +2,7 @@ import type { EndpointId, OperationResult } from '../protocol/machine.ts'
 import { EARLIER_RUN_CLIENT, type EarlierWrite } from './earlier-run-writes.ts'
 import { EventColumns } from './event-columns.ts'
 import type { Fault, FaultEvent, HistoryEvent, OperationRequest } from './event-types.ts'
+import type { LoadReach, UnwrittenWrites } from './history-tail.ts'
 import { completionEvent, invokeEvent } from './operation-events.ts'
 import { ProcessNumbering } from './process-numbering.ts'
 import { type OpenTransaction, TransactionNumbering } from './transaction-numbering.ts'
@@ -21,6 +22,8 @@ export interface RecorderOptions {
   readonly answerCodes?: readonly string[] | undefined
   /** Called once when the limit is reached. All later events are dropped, so the history remains a valid prefix. */
   readonly onFull?: (why: string) => void
+  /** Called before writes are sent, since the sink gets them only later. */
+  readonly onUnwritten?: (writes: UnwrittenWrites) => void
 }
 
 /** A stream of events from another thread. Its watermark is the time up to which it has delivered all events. */
@@ -78,6 +81,11 @@ export class HistoryRecorder {
     return this.#watermarkNs
   }
 
+  /** Whether the sink has every event so far, and no other thread can have sent a request. */
+  get isWritten(): boolean {
+    return !this.#full && this.#buffered.length === 0 && this.#sources.size === 0
+  }
+
   /** The interactive transactions that have begun and not ended, by client. */
   get openTransactions(): ReadonlyMap<EndpointId, OpenTransaction> {
     return this.#transactions.open
@@ -88,7 +96,9 @@ export class HistoryRecorder {
     const invocation = invokeEvent(client, request, this.#options.nowNs())
     const process = this.#processes.begin(client, invocation.time)
     const mark = this.#transactions.invoked(client, request)
-    this.#buffer({ ...invocation, ...mark, process })
+    const invoke = { ...invocation, ...mark, process }
+    if (request.f !== 'get' && request.about !== 'cluster') this.#options.onUnwritten?.({ kind: 'request', invoke })
+    this.#buffer(invoke)
     return {
       end: (result, endNs) => {
         const event = completionEvent(client, request, result, endNs ?? this.#options.nowNs())
@@ -105,6 +115,7 @@ export class HistoryRecorder {
    */
   seedEarlierWrites(writes: readonly EarlierWrite[]): void {
     const time = Math.max(this.#options.nowNs(), this.#watermarkNs)
+    if (writes.length > 0) this.#options.onUnwritten?.({ kind: 'anything' })
     for (const { answer, lineage, ...write } of writes) {
       const process = this.#processes.begin(EARLIER_RUN_CLIENT, time)
       const base = { ...write, process, time, client: EARLIER_RUN_CLIENT }
@@ -120,9 +131,10 @@ export class HistoryRecorder {
 
   /**
    * Opens a stream for another thread's events. The recorder assigns new process numbers by client, so one client's operations must not
-   * overlap.
+   * overlap. Without `reach`, the thread may write anything.
    */
-  source(name: string): RecorderSource {
+  source(name: string, reach?: LoadReach): RecorderSource {
+    this.#options.onUnwritten?.(reach === undefined ? { kind: 'anything' } : { kind: 'load', ...reach })
     const watermark = { upToNs: this.#watermarkNs }
     this.#sources.add(watermark)
     return {

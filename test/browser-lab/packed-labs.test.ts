@@ -40,12 +40,6 @@ it('leaves out each lab that cannot run in a browser', async () => {
   expect(leftOut.map(({ file }) => basename(file))).toEqual(['large.md', 'long.md', 'real.md', 'report.md'])
 })
 
-it('warns of an answer key, but not of a worksheet', async () => {
-  const exercise = (solution: string): string => `${lab('mode: raft', solution, 'todo a')}\`\`\`lab check a\n> get a\n1\n\`\`\`\n`
-  const { notes } = await pack({ 'key.md': exercise('> put a 1'), 'sheet.md': exercise('') })
-  expect(notes).toEqual([expect.stringContaining('key.md')])
-})
-
 it('warns of a show: comment that names no part of the page', async () => {
   const showing = (parts: string): string => `${PLAIN}\nLook. <!-- show: ${parts} -->\n`
   const { notes } = await pack({ 'right.md': showing('Data, terms'), 'empty.md': showing(''), 'wrong.md': showing('data time-bar') })

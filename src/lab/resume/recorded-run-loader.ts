@@ -28,8 +28,6 @@ export interface RecordedRun {
   readonly settings: Settings
   readonly members: ReadonlyMap<EndpointId, IncarnationRecord>
   readonly clientLives: IncarnationCounters
-  /** Whether the lab was killed, in which case its last operations may be missing from the history. */
-  readonly cutOff: boolean
 }
 
 /** Loads the run given as `latest`, a name or a folder. Rejects with a UsageError that says why it cannot be resumed. */
@@ -60,7 +58,6 @@ export async function loadRecordedRun(base: string, run: string): Promise<Record
       settings: { ...started.settings, ...summary.changed },
       members,
       clientLives,
-      cutOff: !existsSync(join(folder, 'result.json')),
     }
   } catch (error) {
     return error instanceof UsageError ? Promise.reject(error) : refuse(messageOf(error))

@@ -9,10 +9,12 @@ import { modeArgument } from '../../modes/load-mode.ts'
 import type { OperationResult } from '../../protocol/machine.ts'
 import { isOwnOperation } from '../../protocol/mode-commands.ts'
 import { messageOf } from '../../util/error-message.ts'
+import { plural } from '../../util/plural.ts'
 import { readInRounds } from '../expect/checks/final-read-rounds.ts'
 import { clusterPortOf } from '../run/cluster-inspector.ts'
 import type { RunPort } from '../run/run-interface.ts'
 import { earlierHistoryPath } from './data-copy.ts'
+import { ANY_GAP, type HistoryGap, keysOfLoads, mayExplain, restoreHistoryEnd } from './history-end.ts'
 import { checkEarlierWrites } from './lost-write-check.ts'
 import type { RecordedRun } from './recorded-run-loader.ts'
 import { recordedWrites } from './recorded-writes.ts'
@@ -41,10 +43,11 @@ async function cleanUpEarlierRun(run: RunPort): Promise<void> {
 const INITIAL_READS_TIMEOUT_MS = 10_000
 
 /** Reads the store's keys to start the new history. Rejects if the earlier history is unreadable or a client gets no socket. */
-export async function resumeRun(run: RunPort, { name, cutOff }: RecordedRun): Promise<void> {
+export async function resumeRun(run: RunPort, { name, folder }: RecordedRun): Promise<void> {
   const file = earlierHistoryPath(run.folder.path)
   // Without `get` or `push` a mode has no keys or queues, even if an operation of its own is called `append`.
   const hasHistory = existsSync(file) && run.mode.operations.some((f) => f === 'get' || f === 'push')
+  const gap = hasHistory ? restoreHistoryEnd(file, folder) : ANY_GAP
   const keys = new Set<string>()
   const queues = new Set<string>()
   const locks = new Set<string>()
@@ -58,13 +61,17 @@ export async function resumeRun(run: RunPort, { name, cutOff }: RecordedRun): Pr
       endNs = Math.max(endNs, (completion ?? invoke).time)
     }
   }
-  if (cutOff || !hasHistory) for (const key of (await run.mode.data?.recentKeys?.(clusterPortOf(run))) ?? []) keys.add(key)
+  const recorded = new Set(keys)
+  const hasGap = gap.mayBeAnything || gap.loads.length > 0
+  if (hasGap) for (const key of (await run.mode.data?.recentKeys?.(clusterPortOf(run))) ?? []) keys.add(key)
+  for (const key of keysOfLoads(gap)) keys.add(key)
   const [found] = await Promise.all([readInitialValues(run, [...keys]), cleanUpEarlierRun(run)])
   const unread = new Set([...keys].filter((key) => !found.has(key)))
-  run.history.recorder.seedEarlierWrites(await buildInitialWrites(file, { found, unread, queues, locks }))
+  run.history.recorder.seedEarlierWrites(await buildInitialWrites(file, { found, unread, queues, locks, gap }))
   run.events.emit('note', `resumed from ${name}: ${summary(run, found, unread.size)}`)
   if (!hasHistory) return
-  reportLostWrites(run, file, found, endNs).catch((error: unknown) => {
+  const reads = new Map([...found].filter(([key]) => recorded.has(key)))
+  reportLostWrites(run, file, reads, gap, endNs).catch((error: unknown) => {
     run.events.emit('note', `cannot verify the acknowledged writes of the earlier run: ${messageOf(error)}`)
   })
 }
@@ -83,8 +90,21 @@ function summary({ cluster, mode }: RunPort, found: ReadonlyMap<string, Operatio
 }
 
 /** Reports acknowledged writes of the earlier run that are now missing. Runs in the background while the user continues. */
-async function reportLostWrites(run: RunPort, file: string, found: ReadonlyMap<string, OperationResult>, endNs: number): Promise<void> {
-  const { verdict, why, missed } = await checkEarlierWrites(file, found, endNs)
+async function reportLostWrites(
+  run: RunPort,
+  file: string,
+  found: ReadonlyMap<string, OperationResult>,
+  gap: HistoryGap,
+  endNs: number,
+): Promise<void> {
+  const provable = new Map([...found].filter(([key, result]) => !mayExplain(gap, key, result)))
+  const doubtful = found.size - provable.size
+  if (doubtful > 0)
+    run.events.emit(
+      'note',
+      `it is unknown whether ${plural(doubtful, 'key')} kept the acknowledged writes of the earlier run: the end of its history may be missing, and a write there could explain what they hold`,
+    )
+  const { verdict, why, missed } = await checkEarlierWrites(file, provable, endNs)
   rmSync(file, { force: true })
   if (verdict !== 'invalid') return
   const caveat =

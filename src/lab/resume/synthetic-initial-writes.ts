@@ -1,6 +1,8 @@
 /** Converts the initial reads of a resumed cluster into the synthetic writes that start its history. */
+
 import type { EarlierWrite } from '../../history/earlier-run-writes.ts'
 import type { OperationResult } from '../../protocol/machine.ts'
+import { type HistoryGap, mayHaveWritten } from './history-end.ts'
 import { type RecordedWrite, recordedWrites } from './recorded-writes.ts'
 
 export interface InitialReadResults {
@@ -10,13 +12,14 @@ export interface InitialReadResults {
   readonly queues: ReadonlySet<string>
   /** Locks of the earlier run, which may still be held. */
   readonly locks: ReadonlySet<string>
+  readonly gap: HistoryGap
 }
 
 /**
  * Builds the writes that start the history. A key that was read starts with the value read; an unread key may hold any value ever written
  * to it. For siblings, unread keys and queues, the values come from the earlier history in `file`. Rejects if that file cannot be read.
  */
-export async function buildInitialWrites(file: string, { found, unread, queues, locks }: InitialReadResults): Promise<EarlierWrite[]> {
+export async function buildInitialWrites(file: string, { found, unread, queues, locks, gap }: InitialReadResults): Promise<EarlierWrite[]> {
   const writes: EarlierWrite[] = [...locks].map((key) => ({ f: 'lock', key, value: null }))
   /**
    * Maps each sibling's version to its key. A read does not say which value has which version, so the values are looked up in the earlier
@@ -29,7 +32,7 @@ export async function buildInitialWrites(file: string, { found, unread, queues, 
     else writes.push(...writesForReadValue(key, result))
   }
   if (siblingVersions.size + unread.size + queues.size === 0) return writes
-  const withUnknownValue = new Set<string>()
+  const withUnknownValue = new Set([...unread].filter((key) => mayHaveWritten(gap, key)))
   for await (const write of recordedWrites(file)) {
     if (write.invoke.f === 'lock') continue
     const made = write.completion?.lineage?.made
@@ -37,7 +40,7 @@ export async function buildInitialWrites(file: string, { found, unread, queues, 
     else if (unread.has(write.key) && (write.invoke.key === null || write.invoke.txn !== undefined)) withUnknownValue.add(write.key)
     else if (write.invoke.f === 'push' || unread.has(write.key)) writes.push(indeterminateWrite(write))
   }
-  // A transaction may have left any value in a key. The checkers take a `pay` without an answer for a write of an unknown value.
+  // A transaction or an unrecorded write may have left any value. The checkers take a `pay` without an answer for a write of an unknown value.
   for (const key of withUnknownValue) writes.push({ f: 'pay', key: null, value: { from: key, to: key, amount: 0 } })
   // The remaining versions are missing from the history, because the earlier lab was killed before recording them.
   for (const [made, key] of siblingVersions) writes.push({ f: 'resolve', key, value: null, lineage: { made, over: [] } })

@@ -114,6 +114,7 @@ export async function openRunComponents(context: RunContext, closers: CleanupSta
     history.recorder,
     () => incarnations.next('loads'),
     (operation) => health.onOperation(operation),
+    mode.load?.nextRequest !== undefined,
   )
   const health: HealthMonitor = await openHealth(context, driver, cluster, () => [...clients.ids, ...load.clientIds])
   closers.push(() => health.close())

@@ -2,6 +2,7 @@
 
 import { randomInt } from 'node:crypto'
 import { rmSync } from 'node:fs'
+import { join } from 'node:path'
 import type { Cluster } from '../../cluster/cluster.ts'
 import type { ClusterEvent } from '../../cluster/cluster-types.ts'
 import type { HealthEvent, HealthMonitor } from '../../cluster/health/health-monitor.ts'
@@ -11,6 +12,7 @@ import type { Driver } from '../../drivers/driver.ts'
 import { checkServersInstalled } from '../../drivers/registry.ts'
 import { credentialsOfRun } from '../../drivers/run-credentials.ts'
 import type { Fault, OperationRequest } from '../../history/event-types.ts'
+import { HISTORY_TAIL_FILE } from '../../history/history-tail.ts'
 import { NetworkPlan } from '../../network/fault-plan.ts'
 import type { Network } from '../../network/types.ts'
 import { isAppCopy } from '../../protocol/application/app-spec.ts'
@@ -60,6 +62,7 @@ import { MembershipClient } from './membership/membership-client.ts'
 import { emitClusterEvent, emitHealthEvent, emitSample, startedFields } from './recording/event-emitters.ts'
 import { EventStream } from './recording/event-stream.ts'
 import { HistoryLog } from './recording/history-log.ts'
+import { HistoryTailLog } from './recording/history-tail-log.ts'
 import { recordLogSizes } from './recording/log-sizes.ts'
 import { saveMaskedSettings, showsViolation } from './recording/masked-settings.ts'
 import { type RunFolder, releaseRunFolder, removeRunFolder, runFolderAt } from './recording/run-folder.ts'
@@ -199,6 +202,8 @@ export class Run implements RunPort {
       nowNs,
       onFull,
       onUnwritable,
+      // Only a run of state machines can be resumed.
+      ...(options.mode.driver === undefined && { tail: new HistoryTailLog(join(this.folder.path, HISTORY_TAIL_FILE)) }),
       limit: options.historyEvents,
       answerCodes: options.mode.data?.answerCodes,
     })

@@ -1,9 +1,9 @@
 /** Loads the protocol files and on-demand modes that labs name. The parser is synchronous, so a lab is reparsed once they are loaded. */
 
 import { resolve } from 'node:path'
+import { DEFAULT_MODE } from '../../modes/default-mode.ts'
 import { loadMode, ModeLoadError } from '../../modes/load-mode.ts'
 import { isModePath, isProtocolPath, listedNameOf } from '../../modes/mode-path.ts'
-import { raft } from '../../modes/raft/mode.ts'
 import type { Mode } from '../../protocol/mode.ts'
 import { type LabContext, type LabParseResult, outlineLab, parseLab } from '../language/lab-file/lab-file-parser.ts'
 import { labFolderOf } from './lab-folder.ts'
@@ -60,6 +60,6 @@ export class LabProtocols {
 }
 
 /** The parser needs a mode. An outline uses only its name and its path. */
-function standInFor(path: string): Mode {
-  return { ...raft, name: listedNameOf(path), source: { path, compiled: '' } }
+async function standInFor(path: string): Promise<Mode> {
+  return { ...(await loadMode(DEFAULT_MODE)), name: listedNameOf(path), source: { path, compiled: '' } }
 }

@@ -36,6 +36,21 @@ const APPENDS_PER_LIST = 200
 /** The factors for `mul`, chosen so that products stay within the digit limit however long the load runs. */
 const FACTORS = ['-1', '1'] as const
 
+/** Whether a load with this mix only reads and writes values of numbered keys, and removes none. */
+export function onlyWritesValues(mix: Readonly<Record<string, number>>): boolean {
+  return Object.entries(mix).every(([f, weight]) => weight === 0 || f === 'get' || (f !== 'del' && Object.hasOwn(KEY_FAMILY, f)))
+}
+
+/** Whether `#pickKey` can return this key. */
+export function isNumberedKey(key: string): boolean {
+  return /^(?:k\d+|sum\d+|list\d+-\d+)$/.test(key)
+}
+
+/** The keys with which a load begins. */
+export function numberedKeys(first: number, count: number): readonly string[] {
+  return Array.from({ length: count }, (_, at) => first + at).flatMap((number) => [`k${number}`, `sum${number}`, `list${number}-0`])
+}
+
 export class OperationGenerator implements OperationSource {
   readonly #options: OperationGeneratorOptions
   readonly #random: Random

@@ -11,7 +11,7 @@ import { freshFolder, runBuilt } from '../built-cli-runner.ts'
 const WAIT = { timeout: 600_000, polling: 50 }
 
 export async function writePage(labs: readonly string[] = [], dir = freshFolder()): Promise<string> {
-  expect(await runBuilt(['page', ...labs], '', dir)).toMatchObject({ code: 0 })
+  expect(await runBuilt(['page', '--solutions', ...labs], '', dir)).toMatchObject({ code: 0 })
   return pathToFileURL(join(dir, 'splitbrain.html')).href
 }
 

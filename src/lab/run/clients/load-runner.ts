@@ -3,6 +3,7 @@
 import type { FinishedOperation } from '../../../cluster/health/operation-evidence.ts'
 import type { HistoryRecorder, RecorderSource } from '../../../history/recorder.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
+import { onlyWritesValues } from '../../../workload/load/operation-generator.ts'
 import type { Drain, LoadGenerator, LoadOptions, LoadPlan, LoadReport } from '../../../workload/types.ts'
 import { Refusal } from '../../commands/command-outcome.ts'
 import { LoadSchedule } from './load-schedule.ts'
@@ -18,6 +19,8 @@ interface ActiveLoad {
 
 export class LoadRunner {
   readonly schedule = new LoadSchedule()
+  /** Whether the mode may replace a request of the load by any other. */
+  readonly #drawsOwnRequests: boolean
   readonly #startLoad: StartLoad
   readonly #recorder: HistoryRecorder
   readonly #nextEpoch: () => number
@@ -35,7 +38,9 @@ export class LoadRunner {
     recorder: HistoryRecorder,
     nextEpoch: () => number,
     onOperation: (operation: FinishedOperation) => void = () => {},
+    drawsOwnRequests = true,
   ) {
+    this.#drawsOwnRequests = drawsOwnRequests
     this.#onOperation = onOperation
     this.#startLoad = startLoad
     this.#recorder = recorder
@@ -120,7 +125,8 @@ export class LoadRunner {
 
   async #start(plan: LoadPlan): Promise<ActiveLoad> {
     const epoch = this.#nextEpoch()
-    const source = this.#recorder.source(`load${epoch}`)
+    const isPlain = !this.#drawsOwnRequests && plan.transactions === undefined && onlyWritesValues(plan.mix)
+    const source = this.#recorder.source(`load${epoch}`, isPlain ? { firstKey: plan.firstKey ?? 1, keys: plan.keys } : undefined)
     const onEvent = pairLoadEvents(plan.timeoutMs, this.#onOperation)
     this.schedule.onLoadStart()
     const onReport = (report: LoadReport): void => {

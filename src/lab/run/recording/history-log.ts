@@ -1,13 +1,17 @@
 /** The operation history of a run: kept in memory for `expect`, and written to history.jsonl for checkers and reports. */
+
 import { appendFileSync, closeSync, openSync } from 'node:fs'
 import type { EventColumns } from '../../../history/event-columns.ts'
 import { HistoryRecorder, type RecorderOptions } from '../../../history/recorder.ts'
 import { messageOf } from '../../../util/error-message.ts'
 import { EnvironmentFailure } from '../../../util/io/environment-errors.ts'
+import type { HistoryTailLog } from './history-tail-log.ts'
 
 const WRITE_EVERY_MS = 200
 
-export interface HistoryLogOptions extends Omit<RecorderOptions, 'sink'> {
+export interface HistoryLogOptions extends Omit<RecorderOptions, 'sink' | 'onUnwritten'> {
+  /** Learns of each write before the history's file does. The log closes it. */
+  readonly tail?: HistoryTailLog
   /** Called once, on the first write error. The history file is then incomplete, so later verdicts cannot be trusted. */
   onUnwritable(error: Error): void
 }
@@ -18,16 +22,22 @@ export class HistoryLog {
   readonly #timer: NodeJS.Timeout
   readonly #file: number
   readonly #onUnwritable: (error: Error) => void
+  readonly #tail: HistoryTailLog | undefined
   #lines = ''
   #bytes = 0
   #bytesUpToNs = 0
   #writeError: Error | null = null
 
-  constructor(path: string, { onUnwritable, ...options }: HistoryLogOptions) {
+  constructor(path: string, { onUnwritable, tail, ...options }: HistoryLogOptions) {
     this.path = path
     this.#file = openSync(path, 'w')
     this.#onUnwritable = onUnwritable
-    this.recorder = new HistoryRecorder({ ...options, sink: { write: (line) => this.#bufferLine(line) } })
+    this.#tail = tail
+    this.recorder = new HistoryRecorder({
+      ...options,
+      sink: { write: (line) => this.#bufferLine(line) },
+      onUnwritten: (writes) => tail?.add(writes),
+    })
     this.#timer = setInterval(() => this.#tick(), WRITE_EVERY_MS)
   }
 
@@ -69,6 +79,7 @@ export class HistoryLog {
       this.#write()
     } finally {
       closeSync(this.#file)
+      this.#tail?.close()
     }
   }
 
@@ -87,8 +98,14 @@ export class HistoryLog {
     }
   }
 
-  /** Appends the pending lines to the file. After one write error it gives up for good, as the file may end in a partial line. */
   #write(): void {
+    if (this.recorder.full) this.#tail?.giveUp()
+    this.#append()
+    if (this.recorder.isWritten) this.#tail?.restart(this.#bytes)
+  }
+
+  /** Appends the pending lines to the file. After one write error it gives up for good, as the file may end in a partial line. */
+  #append(): void {
     if (this.#writeError !== null) throw this.#writeError
     if (this.#lines === '') return
     try {

@@ -1,0 +1,25 @@
+/**
+ * The format of a run's `history-tail.jsonl`. The history is written a few times a second, so a killed lab or a full disk leaves it without
+ * its end. This file says what that end may have changed. Each line is written before the requests that it describes are sent.
+ */
+import type { HistoryEvent } from './event-types.ts'
+
+export const HISTORY_TAIL_FILE = 'history-tail.jsonl'
+
+/** A load that only writes values to its numbered keys. */
+export interface LoadReach {
+  readonly firstKey: number
+  readonly keys: number
+}
+
+/** Writes that may be missing from the history. */
+export type UnwrittenWrites =
+  | { readonly kind: 'request'; readonly invoke: HistoryEvent }
+  | ({ readonly kind: 'load' } & LoadReach)
+  | { readonly kind: 'anything' }
+
+/** The first line. Every write is in the first `bytes` bytes of the history, or a later line describes it. */
+export interface TailStart {
+  readonly kind: 'start'
+  readonly bytes: number
+}
