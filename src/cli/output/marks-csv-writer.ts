@@ -1,6 +1,5 @@
 /** Writes students' marks as they arrive, to standard output or a CSV file. An existing file is continued, not replaced. */
 
-import { readBounded } from '../../util/io/bounded-read.ts'
 import { statSync } from 'node:fs'
 import { tableWithHalfRow } from '../../course/marking/csv/half-row.ts'
 import type { MarkingReview } from '../../course/marking/csv/marking-review.ts'
@@ -16,6 +15,7 @@ import { UsageError } from '../../lab/usage-error.ts'
 import { attempt } from '../../util/attempt.ts'
 import { type CiSlice, formatCiSlice } from '../../util/ci-slice.ts'
 import { exit } from '../../util/exit-code-table.ts'
+import { readBounded } from '../../util/io/bounded-read.ts'
 import { systemReasonOf } from '../../util/io/environment-errors.ts'
 import { isStoredFile } from '../../util/io/output-guard.ts'
 import { decodeText, TextDecodingError, withBom } from '../../util/io/text-decoding.ts'

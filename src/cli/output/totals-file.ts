@@ -3,7 +3,6 @@
  * table since. So a file in the state folder records the hashes of the rows that were written.
  */
 
-import { readBounded } from '../../util/io/bounded-read.ts'
 import { createHash } from 'node:crypto'
 import { dirname, join, resolve } from 'node:path'
 import { editedRows, readTotalsRows, type TotalsRow } from '../../course/marking/csv/totals-edits.ts'
@@ -11,6 +10,7 @@ import { sanitiseLine } from '../../course/marking/mark-row.ts'
 import { attempt } from '../../util/attempt.ts'
 import { exit } from '../../util/exit-code-table.ts'
 import { writeFileAtomically } from '../../util/io/atomic-write.ts'
+import { readBounded } from '../../util/io/bounded-read.ts'
 import { makeFolder } from '../../util/io/make-folder.ts'
 import { isStoredFile } from '../../util/io/output-guard.ts'
 import { stateFolder } from '../../util/io/state-folder.ts'

@@ -1,8 +1,7 @@
 /** Reads and edits lab files and submissions in their own encoding. Text that is not UTF-8 or UTF-16 is read as Windows-1252. */
 
-import { readBounded } from '../../util/io/bounded-read.ts'
 import { writeFileAtomically } from '../../util/io/atomic-write.ts'
-import { rawPath } from '../../util/io/raw-paths.ts'
+import { readBounded } from '../../util/io/bounded-read.ts'
 import { decodeText, encodeText, SAVE_AS_UTF8, withBom } from '../../util/io/text-decoding.ts'
 
 /** Enough for the 2 million characters that a lab may have, in any encoding. */

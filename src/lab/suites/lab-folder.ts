@@ -1,9 +1,10 @@
 /** Finds the folder at which the paths in a lab begin. That is the lab's own, except for a shrunk lab that still lies in its run folder. */
-import { readBounded } from '../../util/io/bounded-read.ts'
+
 import { realpathSync } from 'node:fs'
 import { basename, dirname, join, relative, resolve } from 'node:path'
 import { attempt } from '../../util/attempt.ts'
 import { writeFileAtomically } from '../../util/io/atomic-write.ts'
+import { readBounded } from '../../util/io/bounded-read.ts'
 
 export const SHRUNK_LAB_FILE = 'minimal.md'
 /** Lies beside a shrunk lab, and holds the relative path of the project. So the lab also runs in a copy of the project. */

@@ -1,6 +1,5 @@
 /** Saves a schedule as a file, with its start state and the outcome of each step, and reads such a file. */
 
-import { readBounded } from '../../util/io/bounded-read.ts'
 import { existsSync, statSync } from 'node:fs'
 import { dirname, join, relative, resolve, sep } from 'node:path'
 import { FOLDER_SCHEDULE, MAX_SAVED_STEPS, type SavedSteps } from '../../events/saved-steps.ts'
@@ -9,6 +8,7 @@ import type { Step } from '../../events/step-types.ts'
 import { NO_REASON } from '../../protocol/rule-reason.ts'
 import { PRINT_VERB } from '../../protocol/step-phrases.ts'
 import { writeFileAtomically } from '../../util/io/atomic-write.ts'
+import { readBounded } from '../../util/io/bounded-read.ts'
 import { EnvironmentFailure, systemReasonOf } from '../../util/io/environment-errors.ts'
 import { isFolder, makeFolder } from '../../util/io/make-folder.ts'
 import { decodeText, TextDecodingError } from '../../util/io/text-decoding.ts'

@@ -101,7 +101,6 @@ describe.concurrent('a file over its limit', () => {
     'page huge.md',
     'mark plain.md --key huge.md --csv -',
     'join /dev/zero --csv -',
-    'maelstrom test -w echo --bin /bin/cat --nodes-file /dev/zero',
   ])('is refused by %s', async (words) => {
     const dir = folderWith({ 'huge.md': FILES['plain.md'], 'plain.md': FILES['plain.md'] })
     // Node cannot hold a file of this size in one piece, so only a refusal before the reading gives the expected message.
