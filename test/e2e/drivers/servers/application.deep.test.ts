@@ -151,7 +151,7 @@ no answer
 
   it('never runs from a submission that is marked', async () => {
     const exercise = (front: string, answer: string): string =>
-      `---\n${front}\n---\n\`\`\`lab todo one\n${answer}\n\`\`\`\n\`\`\`lab check one\n> expect healthy within 30s\n\`\`\`\n`
+      `---\n${front}\n---\n\`\`\`lab todo one\n${answer}\n\`\`\`\n\`\`\`lab check one\n> get a\n1\n\`\`\`\n`
     const [raft, withApp] = ['mode: raft\nnodes: 1', 'mode: etcd\nnodes: 1\napp: node app.mjs']
     const dir = folderWith({
       'key.md': exercise(raft, '> put a 1'),
