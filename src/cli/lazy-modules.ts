@@ -9,6 +9,7 @@ import type { SimulatedLabRunner } from '../lab/suites/lab-task.ts'
 import type { runLabs } from '../lab/suites/run-labs.ts'
 import { isMachineMode } from '../protocol/machine-mode.ts'
 import type { Mode } from '../protocol/mode.ts'
+import type { SharingOptions } from '../report/sharing/shared-view.ts'
 import type { SimCommandArgs } from '../sim/cli/sim-command.ts'
 import type { LabPort } from '../tui/session/lab-interface.ts'
 
@@ -26,7 +27,7 @@ export interface CliModules {
   /** Resolves a run name, or `latest`, to its folder. Throws a UsageError that lists the available runs. */
   findRun(run: string): Promise<string>
   /** Writes a run's HTML page and returns its size in bytes. */
-  writePage(folder: string, file: string): Promise<number>
+  writePage(folder: string, file: string, sharing?: SharingOptions): Promise<number>
   /** Marks submissions. A bad answer key or path throws UsageError before marking begins; a bad submission is reported in its row. */
   readonly markLabs: typeof markLabs
   /** Runs the simulator and returns the exit code. */
@@ -66,7 +67,7 @@ export const lazyModules: CliModules = {
     ]
   },
   findRun: async (run) => (await import('../report/run-lookup.ts')).findRun(process.cwd(), run),
-  writePage: async (folder, file) => (await import('../report/page/page-writer.ts')).writePage(folder, file),
+  writePage: async (...page) => (await import('../report/page/page-writer.ts')).writePage(...page),
   markLabs: async (request, ...rest) => {
     const { findChallengeKey, findExercise } = await import('../course/exercise-lookup.ts')
     const challenges = findChallengeKey(request.key)

@@ -15,7 +15,7 @@ import { addDebugFlags } from './flags/debug-flags.ts'
 import { addExploreFlags } from './flags/explore-flags.ts'
 import { addMarkFlags } from './flags/mark-flags.ts'
 import { type MinimiseFlags, minimiseTimeOption } from './flags/minimise-flags.ts'
-import { addRunFlags } from './flags/run-flags.ts'
+import { addRunFlags, WITH_LOGS_HELP } from './flags/run-flags.ts'
 import { addPlayFlags, addReplayFlags, addTopFlags } from './flags/screen-flags.ts'
 import { SettingFlags } from './flags/setting-flags.ts'
 import { addSimFlags } from './flags/sim-flags.ts'
@@ -144,8 +144,9 @@ function addLabCommands(program: Command, { context, done }: ProgramOptions): vo
     .description('write the HTML report of a run')
     .argument('[run]', 'a run folder, its name, or a prefix of its name', 'latest')
     .option('--out <file>', 'the output file; report.html in the run folder by default')
-    .action(async (run: string, { out }: { readonly out?: string }) =>
-      done(await (await import('./commands/report.ts')).reportCommand(context, run, out ?? null)),
+    .option('--with-logs', WITH_LOGS_HELP)
+    .action(async (run: string, { out, ...sharing }: { readonly out?: string; readonly withLogs?: true }) =>
+      done(await (await import('./commands/report.ts')).reportCommand(context, run, out ?? null, sharing)),
     )
   program
     .command('page')

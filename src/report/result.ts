@@ -23,6 +23,8 @@ export interface CommandResult {
   /** The expected output, or null if the lab only expects `ok`. */
   readonly expected: string | null
   readonly actual: string
+  /** For a command that answers with a program's output: the answer without that output. */
+  readonly summary?: string
   /** The verdicts of the checks that the command ran. Absent in the results of earlier versions. */
   readonly verdicts?: readonly NamedVerdict[]
   /** The structured part of the answer of an `expect`, or of one that did not pass. For a failed `expect recovered` it is an `UnservedRequest`. */
@@ -268,6 +270,8 @@ export interface SuiteResult {
   /** Set if the suite is no lab, but the search of `splitbrain chaos`. */
   readonly search?: SearchCoverage
   readonly mode: string
+  /** Set if the lab has started other programs than ours (`Mode.driver`). */
+  readonly driver?: string | undefined
   /** The mode and the settings that a matrix or the command line chose, as in `dynamo r=1 w=1`. Absent if they chose nothing. */
   readonly configuration?: string
   /** The position of `configuration` in its matrix, by which `join` restores the order. */
@@ -343,6 +347,8 @@ export interface SuiteResult {
   /** Set if the lab ran on real processes, but could run on a simulated computer. */
   readonly canBeSimulated?: true
   readonly folder: string | null
+  /** Set in a result for sharing that has left out the words of the programs. */
+  readonly omitsLogs?: true
   /** Run folders of the clusters that `reset` replaced, in order. Absent if there were none. */
   readonly earlier?: readonly string[]
   /** File name of the suite's HTML page. Present only in the `result.json` of a report folder. */

@@ -19,6 +19,7 @@ import { repositoryRoot, withRepositoryPaths } from '../../report/formats/reposi
 import { formatVerdictTable, progressLines } from '../../report/formats/terminal.ts'
 import type { RunEvent, RunResult, SuiteResult } from '../../report/result.ts'
 import { runName } from '../../report/run-name.ts'
+import { sharedResult } from '../../report/sharing/shared-result.ts'
 import { ciSliceOf } from '../../util/ci-slice.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { exit } from '../../util/exit-code-table.ts'
@@ -87,7 +88,7 @@ export async function runCommand(
   const stream = flags.json === '-' || flags.junit === '-' ? 'stderr' : 'stdout'
   const humanOutput = context[stream]
   if (flags.check === true || flags.list === true) return listOnly(context, request, humanOutput, flags.list === true)
-  const pages = flags.report === undefined ? null : new ReportPageWriter(flags.report, context.modules.writePage)
+  const pages = flags.report === undefined ? null : new ReportPageWriter(flags.report, context.modules.writePage, flags)
   const outputs = requestedReports(flags, context, pages)
   checkWritable(outputs.keys())
   if (hasLabs) await pages?.prepare(request, context.modules.listLabs)
@@ -145,7 +146,7 @@ export async function runCommand(
   // Write the reports before the slow HTML pages: a caller that sent a stop signal may not wait for the pages.
   const reportsCode = writeReports(context, run, outputs)
   const pagesCode = pages === null ? 0 : await finishPages(context, run, pages)
-  if (context.workflow !== undefined) reportToGithub(context, context.workflow[stream], run)
+  if (context.workflow !== undefined) reportToGithub(context, context.workflow[stream], run, flags)
   if (flags.minimise === true && !run.suites.some(({ cut }) => cut === 'interrupted'))
     await (await import('./minimise.ts')).minimiseAfterRun(
       { ...baseContext, stdout: baseContext[stream] },
@@ -265,14 +266,19 @@ async function finishPages(context: CliContext, run: RunResult, pages: ReportPag
 
 type ReportFormatters = ReadonlyMap<string, (run: RunResult) => string>
 
-function requestedReports({ json, junit, report }: RunFlags, { env }: CliContext, pages: ReportPageWriter | null): ReportFormatters {
-  const toRepositoryJunit = (run: RunResult): string => toJunit(withRepositoryPaths(run, repositoryRoot(env)))
+function requestedReports(
+  { json, junit, report, withLogs }: RunFlags,
+  { env }: CliContext,
+  pages: ReportPageWriter | null,
+): ReportFormatters {
+  const toRepositoryJunit = (run: RunResult): string => toJunit(sharedResult(withRepositoryPaths(run, repositoryRoot(env)), { withLogs }))
+  const toSharedJson = (run: RunResult): string => toJson(sharedResult(run, { withLogs }))
   const files = new Map<string, (run: RunResult) => string>()
-  if (json !== undefined) files.set(json, toJson)
+  if (json !== undefined) files.set(json, toSharedJson)
   if (junit !== undefined) files.set(junit, toRepositoryJunit)
   if (report !== undefined)
     files
-      .set(join(report, 'result.json'), (run) => toJson(pages?.withPageNames(run) ?? run))
+      .set(join(report, 'result.json'), (run) => toSharedJson(pages?.withPageNames(run) ?? run))
       .set(join(report, 'junit.xml'), toRepositoryJunit)
   return files
 }
@@ -291,12 +297,12 @@ function writeReports(context: CliContext, run: RunResult, outputs: ReportFormat
   return code
 }
 
-function reportToGithub(context: CliContext, runner: TextOutput, run: RunResult): void {
-  printLines(runner, githubAnnotations(withRepositoryPaths(run, repositoryRoot(context.env))))
+function reportToGithub(context: CliContext, runner: TextOutput, run: RunResult, { withLogs }: RunFlags): void {
+  printLines(runner, githubAnnotations(sharedResult(withRepositoryPaths(run, repositoryRoot(context.env)), { withLogs })))
   const file = context.env.GITHUB_STEP_SUMMARY
   if (file === undefined || file === '') return
   try {
-    appendFileSync(file, githubStepSummary(run))
+    appendFileSync(file, githubStepSummary(sharedResult(run, { withLogs })))
   } catch (cause) {
     printLine(context.stderr, `splitbrain: the GitHub Actions step summary cannot be written: ${messageOf(cause)}`)
   }

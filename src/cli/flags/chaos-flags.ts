@@ -26,6 +26,7 @@ const OF_RUN = [
   'json',
   'junit',
   'report',
+  'withLogs',
   'minimise',
   'minimiseTime',
   'simulated',
@@ -55,7 +56,7 @@ const HELP_GROUPS: Readonly<Record<string, readonly string[]>> = {
   'The faults of a round:': ['faults', 'survives', 'length', 'failoverTime', 'extraFault', 'actions'],
   'The load and the checks of a round:': ['rate', 'clients', 'keys', 'check', 'strict'],
   'The computer:': ['simulated', 'timing', 'jobs', 'shard', 'patience', 'realTime'],
-  'The results:': ['minimise', 'minimiseTime', 'reporter', 'json', 'junit', 'report', 'folder'],
+  'The results:': ['minimise', 'minimiseTime', 'reporter', 'json', 'junit', 'report', 'withLogs', 'folder'],
 }
 
 const EXAMPLES = `

@@ -10,6 +10,8 @@ import { addFolderFlag, addPassEnvFlag, addRealTimeFlag, type FolderFlag, type P
 import { addSimulatedFlags, type SimulatedFlags } from './simulated-flags.ts'
 import { addStrictFlags, type StrictFlag } from './strict-flags.ts'
 
+export const WITH_LOGS_HELP = 'add the output and answers of other programs to the written results; they may hold secrets'
+
 export interface RunFlags extends FolderFlag, MinimiseFlags, PassEnvFlag, RealTimeFlag, SimulatedFlags, StrictFlag {
   readonly tag: readonly string[]
   readonly shard?: CiSlice
@@ -39,6 +41,7 @@ export interface RunFlags extends FolderFlag, MinimiseFlags, PassEnvFlag, RealTi
   readonly json?: string
   readonly junit?: string
   readonly report?: string
+  readonly withLogs?: true
   readonly check?: true
   readonly update?: true
   readonly list?: true
@@ -118,6 +121,7 @@ export function addRunFlags(command: Command): void {
     .option('--json <file>', 'write the result as JSON; use - for standard output')
     .option('--junit <file>', 'write the result as JUnit XML')
     .option('--report <folder>', 'write an HTML page for each lab, result.json and junit.xml into a folder')
+    .option('--with-logs', WITH_LOGS_HELP)
     .option(
       '--check',
       'look for errors in the lab files, and start no cluster. It loads the protocol files that they name, which runs their code',

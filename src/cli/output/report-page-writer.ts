@@ -2,12 +2,15 @@
  * Writes the HTML pages of `splitbrain run --report DIR`: one per suite, and one more for each cluster that a `reset` command replaced. A
  * page is rendered as soon as its suite ends, and the run folder is protected from cleanup until then.
  */
+
 import { lstatSync, readdirSync, rmSync } from 'node:fs'
 import { basename, dirname } from 'node:path'
 import { releaseRunFolder } from '../../lab/run/recording/run-folder.ts'
 import type { RunLabsRequest } from '../../lab/suites/run-labs.ts'
 import type { RunResult, SuiteResult } from '../../report/result.ts'
 import { runName } from '../../report/run-name.ts'
+import { sharedResult } from '../../report/sharing/shared-result.ts'
+import type { SharingOptions } from '../../report/sharing/shared-view.ts'
 import { ciSliceOf } from '../../util/ci-slice.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { isFolder } from '../../util/io/make-folder.ts'
@@ -25,13 +28,15 @@ const MAX_STEM_LENGTH = 180
 export class ReportPageWriter {
   readonly #directory: string
   readonly #write: CliModules['writePage']
+  readonly #sharing: SharingOptions
   readonly #names = new Map<SuiteResult, string | null>()
   readonly #usedNames = new Set<string>(['index.html'])
   readonly #problems: string[] = []
   /** Pages are rendered one at a time, because each takes a worker thread while labs are still running. */
   #queue: Promise<void> = Promise.resolve()
 
-  constructor(directory: string, write: CliModules['writePage']) {
+  constructor(directory: string, write: CliModules['writePage'], { withLogs }: SharingOptions = {}) {
+    this.#sharing = { withLogs }
     this.#directory = directory
     this.#write = write
   }
@@ -78,7 +83,7 @@ export class ReportPageWriter {
       try {
         const page = pageIn(this.#directory, name)
         guardOutputs([page])
-        await this.#write(folder, page.path)
+        await this.#write(folder, page.path, this.#sharing)
       } catch (error) {
         onFailure()
         this.#problems.push(messageOf(error))
@@ -90,14 +95,15 @@ export class ReportPageWriter {
   /** Waits for all pages, writes an index if there are several or it replaces an earlier one, and returns the error messages. */
   async finish(run: RunResult): Promise<readonly string[]> {
     await this.#queue
-    const pages = run.suites.map((suite) => ({ suite, file: this.#names.get(suite) ?? null }))
+    const shared = sharedResult(this.withPageNames(run), this.#sharing)
+    const pages = shared.suites.map((suite) => ({ suite, file: suite.page ?? null }))
     const index = pageIn(this.#directory, 'index.html')
     const file = index.path
     const hasEarlierIndex = isStoredFile(file) && refusalOf(index, [], { paths: [] }) === null
     if (pages.length < 2 && !hasEarlierIndex) return this.#problems
     try {
       guardOutputs([index])
-      writeOutput(file, (await import('../../report/page/index-page.ts')).indexPage(run, pages))
+      writeOutput(file, (await import('../../report/page/index-page.ts')).indexPage(shared, pages))
     } catch (error) {
       this.#problems.push(messageOf(error))
     }

@@ -1,5 +1,6 @@
 /** Explains why a node exited or did not start, with the likely cause and the node's last output. */
 import { describeExit } from '../../util/io/exit-status.ts'
+import { quotedLine } from '../../util/quotation.ts'
 import { choosesItsFolder, type NodeProgram, relativeArgumentHint } from './node-program.ts'
 import { type ProblemDescription, quoteLine } from './problems.ts'
 
@@ -26,6 +27,10 @@ const UNANSWERED_LINES = 16
 /** How many lines after an error's name are shown. Python prints the stack before the name, and most other languages after it. */
 const LINES_AFTER_ERROR = 5
 
+function logLine(line: string): string {
+  return quotedLine(quoteLine(line, MAX_SHOWN_LINE_LENGTH))
+}
+
 export function unfinishedLineHint(line: string): string {
   return `End each message with a newline, and flush the output. The unfinished line: ${quoteLine(line)}`
 }
@@ -44,7 +49,7 @@ export function describeUnanswered(name: string, stderr: readonly string[]): Pro
   const line = quoteLine((stderr.at(errorAt) ?? '').trim())
   return {
     text: `${name} left a request unanswered. The last ${errorAt < 0 ? 'line' : 'error'} in its log: ${line}`,
-    stderr: shown.map((text) => quoteLine(text, MAX_SHOWN_LINE_LENGTH)),
+    stderr: shown.map((text) => logLine(text)),
   }
 }
 
@@ -83,7 +88,7 @@ export function silenceHints(program: NodeProgram, { stdout, stderr, unfinishedL
 /** Joins a summary, hints and the node's last output into a report of several lines. */
 export function formatReport(summary: string, hints: readonly string[], { stdout, stderr, unfinishedLine }: NodeOutput): string {
   const section = (stream: string, lines: readonly string[]): string[] =>
-    lines.length === 0 ? [] : [`Its last ${stream}:`, ...lines.map((line) => `  ${quoteLine(line, MAX_SHOWN_LINE_LENGTH)}`)]
+    lines.length === 0 ? [] : [`Its last ${stream}:`, ...lines.map((line) => `  ${logLine(line)}`)]
   const written = unfinishedLine === '' ? stdout : [...stdout, unfinishedLine]
   return [summary, ...hints, ...section('standard output', written), ...section('standard error', stderr)].join('\n')
 }

@@ -1,14 +1,15 @@
 /** Checks before any node starts that `--bin` can be run, so that the error can say why not. */
+
 import { existsSync, readSync, realpathSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, delimiter, isAbsolute, relative, resolve } from 'node:path'
 import { parseMaelstromOptions } from '../../modes/maelstrom/settings.ts'
 import type { Settings } from '../../protocol/mode.ts'
+import { escapeControls } from '../../util/control-characters.ts'
 import { shellQuote } from '../../util/io/command-hint.ts'
 import { EnvironmentFailure, systemReasonOf } from '../../util/io/environment-errors.ts'
 import { isExecutableFile } from '../../util/io/executable-file.ts'
 import { withOpenFile } from '../../util/io/with-open-file.ts'
-import { quoteLine } from './problems.ts'
 
 export interface NodeProgram {
   /** The absolute path, with links resolved. */
@@ -34,7 +35,7 @@ export function resolveProgram(bin: string, args: readonly string[]): NodeProgra
   } catch (error) {
     problem = systemReasonOf(error)
   }
-  if (problem !== null) throw new EnvironmentFailure(`cannot run ${quoteLine(bin)}: ${problem}`)
+  if (problem !== null) throw new EnvironmentFailure(`cannot run ${escapeControls(bin)}: ${problem}`)
   return { path: realpathSync(bin), args, cwd: tmpdir() }
 }
 
@@ -100,11 +101,11 @@ function findInterpreterProblem(line: string): string | null {
   }
   if (interpreter === '') return 'its first line has no interpreter after #!'
   if (!isExecutableFile(interpreter)) {
-    return `its first line names the interpreter ${quoteLine(interpreter)}, which is not installed there. Install it, or change that line`
+    return `its first line names the interpreter ${escapeControls(interpreter)}, which is not installed there. Install it, or change that line`
   }
   const [command] = words
   if (!isEnv || command === undefined || /^-|[=/]/.test(command) || findInPath(command) !== undefined) return null
-  return `its first line names the interpreter ${quoteLine(command)}, which is not in PATH. Install it, or change that line`
+  return `its first line names the interpreter ${escapeControls(command)}, which is not in PATH. Install it, or change that line`
 }
 
 function findInPath(command: string): string | undefined {

@@ -177,11 +177,7 @@ export class NodeStreams {
       const sent = router.send(envelope, atMs)
       if (typeof sent !== 'string') this.#status.messagesOut += Number(sent.to.isCounted)
       else
-        this.#reject(
-          'unknown-name',
-          line,
-          `sent a message whose ${sent} "${quoteLine(envelope[sent], 40)}" is not a node, service or client`,
-        )
+        this.#reject('unknown-name', line, `sent a message whose ${sent} ${quoteLine(envelope[sent], 40)} is not a node, service or client`)
     }
     router.flush()
   }

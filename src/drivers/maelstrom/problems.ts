@@ -2,6 +2,7 @@
 
 import type { EndpointId } from '../../protocol/machine.ts'
 import { escapeControls } from '../../util/control-characters.ts'
+import { quotation } from '../../util/quotation.ts'
 import type { NodeFailure } from './node-failure.ts'
 
 export type ProblemKind =
@@ -71,5 +72,5 @@ export class ProblemLog {
 
 /** Shortens a line of a node's output, and escapes its control characters. */
 export function quoteLine(line: string, maxLength = MAX_QUOTED_LENGTH): string {
-  return escapeControls(line.length > maxLength ? `${line.slice(0, maxLength)}…` : line)
+  return quotation(escapeControls(line.length > maxLength ? `${line.slice(0, maxLength)}…` : line))
 }

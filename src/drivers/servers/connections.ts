@@ -5,6 +5,7 @@ import { isDataError } from '../../protocol/data-errors.ts'
 import type { EndpointId, Operation } from '../../protocol/machine.ts'
 import { isTooLarge } from '../../protocol/size-limits.ts'
 import { messageOf } from '../../util/error-message.ts'
+import { quotation } from '../../util/quotation.ts'
 import { excerpt } from '../../util/yaml-reader.ts'
 import type { ClientConnection, ConnectionOptions, ProbeConnection } from '../../workload/client-connection.ts'
 import type { Address, ClientContext, Outcome, ServerSystem, Session } from './types.ts'
@@ -139,8 +140,8 @@ export class ServerConnection implements ClientConnection {
         const session = node === null ? undefined : await this.#sessionWith(client, node)
         if (node !== null && session !== undefined && !signal.aborted) return { node, session }
       } catch (error) {
-        const reason = signal.aborted ? 'no answer in time' : messageOf(error)
-        const said = signal.aborted ? {} : { errorText: reason }
+        const reason = signal.aborted ? 'no answer in time' : quotation(messageOf(error))
+        const said = signal.aborted ? {} : { errorText: messageOf(error) }
         if (node !== null) failure = { outcome: 'fail', code: 'unreachable', why: `cannot connect to ${node}: ${reason}`, node, ...said }
         else if (!signal.aborted) failure = { outcome: 'fail', code: 'no-leader', why: `${client.id} found no server: ${reason}` }
       }
@@ -174,7 +175,7 @@ export class ServerConnection implements ClientConnection {
     } catch (error) {
       outcome = signal.aborted
         ? (session.abandon?.(operation) ?? { outcome: 'info', code: 'timeout', why: `${node} did not answer in time` })
-        : { outcome: 'info', code: 'connection-lost', why: `${node}: ${messageOf(error)}`, errorText: messageOf(error) }
+        : { outcome: 'info', code: 'connection-lost', why: `${node}: ${quotation(messageOf(error))}`, errorText: messageOf(error) }
     }
     if (outcome.outcome !== 'info') return { node, ...outcome }
     // A late reply on this socket would be taken for the reply to the next operation.
@@ -240,7 +241,9 @@ export function connectProbe({ system, isLive }: ConnectionContext, options: Con
     try {
       return await withTimeout(system.probe(node, timeoutMs), timeoutMs)
     } catch (error) {
-      return error instanceof WaitTimeout ? { outcome: 'info', code: 'timeout' } : { outcome: 'fail', code: 'error', why: messageOf(error) }
+      return error instanceof WaitTimeout
+        ? { outcome: 'info', code: 'timeout' }
+        : { outcome: 'fail', code: 'error', why: quotation(messageOf(error)) }
     }
   }
   return {

@@ -8,6 +8,7 @@ import type { EndpointId, ProcessQuery } from '../../protocol/machine.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { EnvironmentFailure, NodeDidNotStart } from '../../util/io/environment-errors.ts'
 import { describeExit } from '../../util/io/exit-status.ts'
+import { quotation } from '../../util/quotation.ts'
 import type { LogWatch } from './process/log-watch.ts'
 import { lastLinesOf, type ProgramExit, type ProgramRunner, type RunningProgram, withLogTail } from './process/program-runner.ts'
 import type { MemberStatus, ServerSystem, StartInfo } from './types.ts'
@@ -258,13 +259,13 @@ export class ServerProcess extends SupervisedProcess implements NodeHandle {
     const output = this.#options.filterOutput?.(exit.output) ?? exit.output
     this.#options.log?.end()
     const fatal = this.isKilled ? undefined : this.#options.log?.crashReason()
-    const report = explained ?? withLogTail(`it ended with ${describeExit(exit)}${fatal ? `: ${fatal.line}` : hint}`, output)
+    const report = explained ?? withLogTail(`it ended with ${describeExit(exit)}${fatal ? `: ${quotation(fatal.line)}` : hint}`, output)
     this.abortStart(new NodeDidNotStart(this.#options.id, report))
     // The supervisor quotes this reason for a start that has failed, so it then includes the log.
     const why =
       this.state === 'starting' || explained !== undefined
         ? report
-        : [describeExit(exit), ...(fatal ? [fatal.line] : lastLinesOf(output).slice(-1))].join(': ')
+        : [describeExit(exit), ...(fatal ? [fatal.line] : lastLinesOf(output).slice(-1)).map(quotation)].join(': ')
     const isPlanned = this.isKilled || (exit.code === 0 && this.#options.mayExit?.() === true)
     this.end(isPlanned ? KILLED : { reason: 'crashed', why, ...(fatal && { fatal }) })
   }

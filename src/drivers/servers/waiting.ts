@@ -1,8 +1,10 @@
 /** Waits for servers in ways that always end, even if a query to a stopped server never returns. */
+
 import { once } from 'node:events'
 import { connect } from 'node:net'
 import { setTimeout as pause } from 'node:timers/promises'
 import { messageOf } from '../../util/error-message.ts'
+import { quotation } from '../../util/quotation.ts'
 import type { Address } from './types.ts'
 
 const POLL_INTERVAL_MS = 20
@@ -54,7 +56,7 @@ export async function pollUntil(
       if (await withTimeout(unlessAborted(test(), signal), Math.max(1, limit - performance.now()))) return
       lastError = ''
     } catch (error) {
-      if (!(error instanceof WaitTimeout)) lastError = ` (${messageOf(error)})`
+      if (!(error instanceof WaitTimeout)) lastError = ` (${quotation(messageOf(error))})`
     }
     signal.throwIfAborted()
     await pause(POLL_INTERVAL_MS)

@@ -1,8 +1,10 @@
 /** Executes `act`: runs an action of the service file. */
+
 import type { ActionRequest, Operator } from '../../drivers/operator.ts'
 import { assert } from '../../protocol/assert.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import { MAX_ACTION_NUMBER } from '../../protocol/mode-chaos.ts'
+import { quotation } from '../../util/quotation.ts'
 import type { ActCommand } from '../language/command-ast.ts'
 import { commandParts, printCommand } from '../language/command-parts.ts'
 import { quoteIfNeeded } from '../language/parser/tokenizer.ts'
@@ -57,7 +59,7 @@ async function runCommand(run: Run, request: ActionRequest, key: string, signal:
   const exit = await operator.run({ ...request, key, leader, client: FIRST_CLIENT }, signal)
   const output = exit.output.trim().slice(-MAX_OUTPUT_CHARACTERS)
   if (exit.code === 0) return output === '' ? ok() : value(output)
-  const said = output === '' ? '' : `: ${output.replace(/\s+/g, ' ')}`
+  const said = output === '' ? '' : `: ${quotation(output.replace(/\s+/g, ' '))}`
   if (exit.code === null) return unknown('timeout', `the program was killed before it had finished${said}`)
   return { ...fail('exit', `code ${exit.code}${said}`), ...missingProgramField(exit.code) }
 }

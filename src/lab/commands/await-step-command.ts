@@ -1,10 +1,12 @@
 /** Executes `await log` and `await traffic`, which time a fault by a step of the servers. */
+
 import type { ServerLogLine, ServerProgress } from '../../drivers/driver.ts'
 import { assert } from '../../protocol/assert.ts'
 import type { ReadonlyTrail, TimedEntry } from '../../util/event-trail.ts'
 import { LinkedAbortSignal } from '../../util/io/linked-abort-signal.ts'
 import { hasPattern } from '../../util/line-pattern.ts'
 import { plural } from '../../util/plural.ts'
+import { quotation } from '../../util/quotation.ts'
 import { quote } from '../../util/quoted-text.ts'
 import { ellipsize, printable } from '../../util/text-width.ts'
 import { formatDuration } from '../../util/units.ts'
@@ -81,5 +83,5 @@ async function firstEntry<Entry extends TimedEntry>(
 }
 
 function shown({ driver: { secrets } }: Run, { text }: ServerLogLine): string {
-  return ellipsize(printable((secrets?.mask(text) ?? text).trim()), MAX_QUOTED_CHARACTERS)
+  return quotation(ellipsize(printable((secrets?.mask(text) ?? text).trim()), MAX_QUOTED_CHARACTERS))
 }

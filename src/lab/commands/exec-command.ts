@@ -3,6 +3,7 @@ import { spelledNames } from '../../protocol/program-environment.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { describeExit } from '../../util/io/exit-status.ts'
 import { LinkedAbortSignal } from '../../util/io/linked-abort-signal.ts'
+import { quotedLine } from '../../util/quotation.ts'
 import { formatDuration } from '../../util/units.ts'
 import type { LabPort } from '../lab-interface.ts'
 import type { ExecCommand } from '../language/command-ast.ts'
@@ -39,7 +40,7 @@ export async function executeExec({ services }: LabPort, scope: CommandScope, co
     const output = run.events.redact(exit.output).replaceAll('\r\n', '\n').trimEnd()
     if (exit.code === 0) return output === '' ? ok() : value(output)
     const withOutput = (outcome: CommandOutcome): CommandOutcome =>
-      output === '' ? outcome : { ...outcome, text: `${outcome.text}\n${output}`, quotes: [output] }
+      output === '' ? outcome : { ...outcome, text: `${outcome.text}\n${output.split('\n').map(quotedLine).join('\n')}`, quotes: [output] }
     if (exit.code === null && timeout.aborted)
       return withOutput(unknown('timeout', `the program was killed after ${formatDuration(timeoutMs)}`))
     if (exit.code === null && stop.signal.aborted) return withOutput(unknown('interrupted', 'the program was killed'))

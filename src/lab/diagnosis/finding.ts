@@ -3,7 +3,7 @@
 import { idOf } from '../../checkers/application/listed-writes.ts'
 import { formatHistoryTime } from '../../checkers/explain/value-format.ts'
 import type { HistoryOperation } from '../../history/operation-pairing.ts'
-import { withId, writeLine } from '../../protocol/application/http-requests.ts'
+import { requestLine, withId } from '../../protocol/application/http-requests.ts'
 import { formatReportDuration } from '../../report/formats/reporter-phrases.ts'
 import type { Diagnosis } from '../../report/result.ts'
 import { ellipsize } from '../../util/text-width.ts'
@@ -46,7 +46,7 @@ export function answerOf({ completion }: HistoryOperation): string {
 
 function quoteRequest(write: HistoryOperation, { request, endNs }: Evidence): string {
   const id = idOf(write)
-  return `${withId(writeLine(request, id), id)}, sent at ${formatHistoryTime(write.invoke.time)}: ${describeAnswer(write, endNs)}`
+  return `${withId(requestLine(request, id), id)}, sent at ${formatHistoryTime(write.invoke.time)}: ${describeAnswer(write, endNs)}`
 }
 
 function describeAnswer(write: HistoryOperation, endNs: number): string {

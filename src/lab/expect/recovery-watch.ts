@@ -5,13 +5,14 @@ import { isServedBy } from '../../checkers/availability.ts'
 import { formatHistoryTime } from '../../checkers/explain/value-format.ts'
 import type { EventColumns } from '../../history/event-columns.ts'
 import type { HistoryEvent } from '../../history/event-types.ts'
-import { withId, writeLine } from '../../protocol/application/http-requests.ts'
+import { requestLine, withId } from '../../protocol/application/http-requests.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { HttpRequestTemplate } from '../../protocol/mode.ts'
 import { formatReportDuration } from '../../report/formats/reporter-phrases.ts'
 import { SLOW_NS } from '../../report/outage.ts'
 import type { UnservedRequest } from '../../report/result.ts'
 import { plural } from '../../util/plural.ts'
+import { quotation } from '../../util/quotation.ts'
 
 /** How many requests in a row must succeed: twice the usual size of a connection pool. */
 const STEADY_REQUESTS = 20
@@ -149,7 +150,7 @@ export class RecoveryWatch {
   #identify({ client = '', f, key, value, time }: HistoryEvent): Pick<UnservedRequest, 'client' | 'request' | 'id' | 'beginNs'> {
     if (this.#write === undefined) return { client, request: `${f} ${key ?? ''}`.trim(), beginNs: time }
     const id = String(value)
-    return { client, request: writeLine(this.#write, id), id, beginNs: time }
+    return { client, request: requestLine(this.#write, id), id, beginNs: time }
   }
 }
 
@@ -162,5 +163,5 @@ function describeFailure({ node, error = 'no answer', errorText, answer }: Unser
   if (error.startsWith('http-')) return `${server} answers ${error.slice('http-'.length)} (${answer})`
   if (error === 'timeout') return `${server} does not answer in time`
   if (error === 'unreachable') return `${server} accepts no connection`
-  return errorText === undefined ? `${error} at ${server}` : `${error} at ${server} (${errorText})`
+  return errorText === undefined ? `${error} at ${server}` : `${error} at ${server} (${quotation(errorText)})`
 }

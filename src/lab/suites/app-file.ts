@@ -1,19 +1,21 @@
-/** Reads the file of `run --app-file`, which describes an application with the keys of a lab's `app`. */
+/** Reads the file of `run --app-file` or of a lab's `app-file`, which describes an application with the keys of a lab's `app`. */
+
 import { statSync } from 'node:fs'
-import { dirname, resolve } from 'node:path'
+import { dirname, relative, resolve } from 'node:path'
 import { readApp } from '../../protocol/application/app-yaml.ts'
 import { TextDecodingError } from '../../util/io/text-decoding.ts'
 import { readYaml, YamlFileError } from '../../util/yaml-reader.ts'
 import type { SettingChange } from '../language/command-ast.ts'
 import { UsageError } from '../usage-error.ts'
 import { readTextFile } from './encoding-aware-file.ts'
+import { labFolderOf } from './lab-folder.ts'
 import { pathKindOf } from './markdown-files.ts'
 
 const MAX_BYTES = 100_000
 
 /** Returns the application's settings. Its working directory starts at the file's folder. Throws UsageError. */
 export function readAppFile(file: string): SettingChange[] {
-  if (pathKindOf(file) !== 'file') throw new UsageError(`--app-file: there is no file ${file}`)
+  if (pathKindOf(file) !== 'file') throw new UsageError(`there is no file ${file} that describes the application`)
   if (statSync(file).size > MAX_BYTES) throw new UsageError(`${file} is too large for the description of an application: at most 100 kB`)
   try {
     const root = readYaml(readTextFile(file).text.replace(/^\uFEFF/, ''))
@@ -26,5 +28,15 @@ export function readAppFile(file: string): SettingChange[] {
     if (error instanceof TextDecodingError) throw new UsageError(error.in(file))
     const { code } = error as NodeJS.ErrnoException
     throw code === undefined ? error : new UsageError(`cannot read ${file}: ${code}`)
+  }
+}
+
+/** Returns the settings in the file that a lab names, or the mistake. */
+export function appFileOfLab(lab: string, path: string): SettingChange[] | string {
+  try {
+    return readAppFile(relative('', resolve(labFolderOf(lab), path)))
+  } catch (error) {
+    if (error instanceof UsageError) return error.message
+    throw error
   }
 }

@@ -2,6 +2,8 @@
 
 import { abortedCommand } from '../../report/formats/reporter-phrases.ts'
 import type { CaseResult, CaseStatus, CommandResult, Stall } from '../../report/result.ts'
+import { answersWithOutput } from '../../report/sharing/foreign-commands.ts'
+import { OMITTED } from '../../util/quotation.ts'
 import type { LabEvent } from '../answer-types.ts'
 import { expectedLinesOf } from '../language/answers/answer-matching.ts'
 import type { RecordedAnswer } from '../language/answers/answer-update.ts'
@@ -120,6 +122,7 @@ export class BlockState {
       passed,
       expected: step.expected.length > 0 ? step.expected.join('\n') : null,
       actual: lines.join('\n'),
+      ...(answersWithOutput(command.text) && { summary: summaryOf(answer, lines) }),
       ...(outcome === 'earlier-wording' && !isRewriting && { earlierWording: true }),
       ...(!passed && { verdicts: answer.verdicts ?? [] }),
       ...((!passed || isVerdict) && answer.facts !== undefined && { facts: answer.facts }),
@@ -200,4 +203,10 @@ export class BlockState {
       ms: (endNs - startNs) / 1e6,
     }
   }
+}
+
+/** A failure has our sentence in its first line, and a success has only the output. */
+function summaryOf({ status, value }: Comparison['answer'], [first = status, ...output]: readonly string[]): string {
+  if (status === 'ok') return value === undefined ? status : `${status} ${OMITTED}`
+  return output.length === 0 ? first : `${first}\n${OMITTED}`
 }

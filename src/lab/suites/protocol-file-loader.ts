@@ -6,6 +6,7 @@ import { loadMode, ModeLoadError } from '../../modes/load-mode.ts'
 import { isModePath, isProtocolPath, listedNameOf } from '../../modes/mode-path.ts'
 import type { Mode } from '../../protocol/mode.ts'
 import { type LabContext, type LabParseResult, outlineLab, parseLab } from '../language/lab-file/lab-file-parser.ts'
+import { appFileOfLab } from './app-file.ts'
 import { labFolderOf } from './lab-folder.ts'
 
 export interface ParsedWithProtocols {
@@ -42,13 +43,14 @@ export class LabProtocols {
       named.set(real, mode)
       return mode
     }
-    const parsed = parseLab(text, file, { ...context, protocolAt })
+    const withFiles = { ...context, protocolAt, appFileAt: (path: string) => appFileOfLab(file, path) }
+    const parsed = parseLab(text, file, withFiles)
     if (wanted.size > 0) {
       for (const path of wanted) this.#loaded.set(path, await this.#load(path))
       return this.parseLab(text, file, context)
     }
     const hasStandIn = !this.#runsCode && [...named.keys()].some(isProtocolPath)
-    const outline = hasStandIn ? outlineLab(text, file, { ...context, protocolAt }) : null
+    const outline = hasStandIn ? outlineLab(text, file, withFiles) : null
     const protocols = [...named.values()]
     return outline === null ? { parsed, protocols } : { parsed: { ok: true, lab: outline }, protocols, isOutline: true }
   }

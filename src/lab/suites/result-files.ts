@@ -69,6 +69,7 @@ function writeSessionResult(run: Run, { alwaysResults, warnings, exercised }: Se
     file: '',
     title: `A session of ${mode.name}`,
     mode: mode.name,
+    ...(mode.driver !== undefined && { driver: mode.driver }),
     nodes,
     seed: String(seed),
     settings,

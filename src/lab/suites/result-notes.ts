@@ -4,6 +4,7 @@ import { failedCommand } from '../../report/formats/reporter-phrases.ts'
 import type { CaseResult, CheckResult } from '../../report/result.ts'
 import type { LabNote } from '../../report/warning.ts'
 import { plural } from '../../util/plural.ts'
+import { quotation } from '../../util/quotation.ts'
 import type { Run } from '../run/run.ts'
 import type { Session } from '../session.ts'
 
@@ -22,13 +23,16 @@ export function noteLogs({ driver: { alarmingLines }, credentials }: Run, { note
   for (const [path, why] of credentials.unreadFiles)
     notes.push({
       code: 'unmasked-file',
-      message: `the values of ${path} are not masked, since ${why}. Read the results before you share them`,
+      message: `the values of ${path} are not masked, since ${why}. Read the output before you share it`,
     })
   if (alarmingLines === undefined) return
   const { count, node, first } = alarmingLines
   const found = `the logs have ${plural(count, 'line')} with a word such as CRITICAL, panic or assertion`
   const advice = 'To fail the lab on such lines, list them under "fatal" in the service file'
-  notes.push({ code: 'alarming-log', message: `${found}. ${advice}. The first is from ${node}: ${first.slice(0, MAX_QUOTED_CHARACTERS)}` })
+  notes.push({
+    code: 'alarming-log',
+    message: `${found}. ${advice}. The first is from ${node}: ${quotation(first.slice(0, MAX_QUOTED_CHARACTERS))}`,
+  })
 }
 
 /** A wait that the author did not write may be the reason for a failure. */

@@ -81,6 +81,7 @@ export function buildSuiteResult(input: SuiteResultInput): SuiteResult {
     file,
     title: lab.title,
     mode: labRun.mode,
+    ...(run.mode.driver !== undefined && { driver: run.mode.driver }),
     ...(labRun.configuration && { configuration: labRun.configuration.name, configurationIndex: labRun.configuration.index }),
     nodes: run.nodes,
     seed: String(run.seed),

@@ -1,10 +1,12 @@
 /** Chooses the request that `why` explains: the user's from the request log, and the load's from the history. */
+
 import { isServedBy } from '../../checkers/availability.ts'
 import { isSyntheticAt } from '../../history/earlier-run-writes.ts'
 import type { EventColumns } from '../../history/event-columns.ts'
 import { isUserClient } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { Mode } from '../../protocol/mode.ts'
+import { quotation } from '../../util/quotation.ts'
 import { isServedAt, scanOperations } from '../expect/history-queries.ts'
 import { displayedReason } from '../language/answers/failure-reason-rewording.ts'
 import type { LoggedRequest } from '../run/clients/request-log.ts'
@@ -81,6 +83,6 @@ function requestAt(history: EventColumns, found: { readonly at: number; readonly
     outcome: type === 'invoke' ? 'pending' : type,
     isServed: isServedAt(history, at),
     code: error,
-    remark: errorText,
+    remark: errorText && quotation(errorText),
   }
 }

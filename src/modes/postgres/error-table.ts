@@ -2,7 +2,9 @@
  * Decides whether a PostgreSQL transaction took effect. A wrong `fail` would blame a correct server, so every case that is not listed is
  * `info`. The codes are SQLSTATEs from appendix A of the PostgreSQL manual.
  */
+
 import type { OperationResult } from '../../protocol/machine.ts'
+import { quotation } from '../../util/quotation.ts'
 
 export type TransactionOutcome = Pick<OperationResult, 'outcome' | 'code' | 'why' | 'errorText'>
 
@@ -30,12 +32,12 @@ export function classifyError(error: PostgresError, wasCommitSent: boolean): Tra
 
 function outcomeOf({ message, code = '', severity }: PostgresError, wasCommitSent: boolean): TransactionOutcome {
   const rollbackCode = severity === 'ERROR' ? ROLLBACK_CODES.find(([sqlState]) => sqlState.test(code))?.[1] : undefined
-  if (rollbackCode !== undefined) return { outcome: 'fail', code: rollbackCode, why: message }
+  if (rollbackCode !== undefined) return { outcome: 'fail', code: rollbackCode, why: quotation(message) }
   if (code === LOCK_NOT_AVAILABLE && !wasCommitSent)
     return { outcome: 'fail', code: 'locked', why: 'another transaction has locked the row; type "txns" to see which transaction' }
   if (code === IDLE_IN_TRANSACTION_TIMEOUT && !wasCommitSent)
     return { outcome: 'fail', code: 'expired', why: 'the server ended the transaction because the client sent nothing for too long' }
-  return { outcome: wasCommitSent ? 'info' : 'fail', code: severity === 'ERROR' ? 'error' : 'disconnected', why: message }
+  return { outcome: wasCommitSent ? 'info' : 'fail', code: severity === 'ERROR' ? 'error' : 'disconnected', why: quotation(message) }
 }
 
 /** Gives a multi-key transaction that lost against another one the code `conflict`, as in sharded mode. A retry may succeed. */

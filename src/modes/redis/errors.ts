@@ -1,5 +1,7 @@
 /** Decides which errors of a Redis command prove that it had no effect. Every error that is not listed here leaves a write unknown. */
+
 import type { OperationResult } from '../../protocol/machine.ts'
+import { quotation } from '../../util/quotation.ts'
 
 export type Failure = Required<Pick<OperationResult, 'outcome' | 'code' | 'why'>>
 
@@ -19,7 +21,7 @@ export function classifyError(node: string, message: string, isRead: boolean): F
   const outcome = isRead ? 'fail' : 'info'
   if (message === 'Connection is closed.')
     return { outcome, code: 'disconnected', why: `the connection to ${node} closed before the answer` }
-  return { outcome, code: 'error', why: `${node}: ${message}` }
+  return { outcome, code: 'error', why: `${node}: ${quotation(message)}` }
 }
 
 /** The result of a write after a WAIT that fell short or failed. The primary has applied the write, and a failover may or may not keep it. */

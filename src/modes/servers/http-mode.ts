@@ -1,5 +1,7 @@
 /** Adds the workload of `models/id-workload.ts` to a mode whose application or service is described by HTTP requests. */
+
 import { NO_DUPLICATES, NOTHING_LOST, READ, READ_RECOVERS, WORK_COMPLETES, WRITE } from '../../models/id-workload.ts'
+import { requestLine } from '../../protocol/application/http-requests.ts'
 import type { HttpWorkload, Mode, ModeCommandSpec } from '../../protocol/mode.ts'
 
 /** Each server gets requests from two clients at once, so that a connection pool holds more than one connection. */
@@ -32,7 +34,7 @@ export function withHttpWorkload(mode: Mode, http: HttpWorkload, servers: number
         banner: {
           ...banner,
           tries: ['load start', banner.tries[1] ?? 'kill n1', 'expect recovered within 5s'],
-          triesHelp: [`sends ${http.write.method} ${http.write.path} all the time`, 'tests that the writes succeed again'],
+          triesHelp: [`sends ${requestLine(http.write, '{id}')} all the time`, 'tests that the writes succeed again'],
         },
       },
     }),
@@ -45,11 +47,11 @@ function commandsOf({ write, read }: HttpWorkload): readonly ModeCommandSpec[] {
     ...common,
     name: WRITE,
     usage: [WRITE],
-    help: `sends ${write.method} ${write.path} with a new id`,
+    help: `sends ${requestLine(write, '{id}')} with a new id`,
     examples: [WRITE],
   }
   if (read === null) return [writeCommand]
-  const action = 'command' in read.source ? 'runs the configured read command' : `sends ${read.source.method} ${read.source.path}`
+  const action = 'command' in read.source ? 'runs the configured read command' : `sends ${requestLine(read.source, '{id}')}`
   const readCommand: ModeCommandSpec = {
     ...common,
     name: READ,

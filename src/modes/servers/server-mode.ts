@@ -6,6 +6,7 @@ import type { GlossaryEntry, LeaderLabels, Mode, ModeBanner, SettingSpec, Settin
 import type { ChaosProfile } from '../../protocol/mode-chaos.ts'
 import { PASS_ENV_SETTING, uniteNames } from '../../protocol/program-environment.ts'
 import { OUT_OF_SERVICE_SETTING, RECOVERY_TIME_SETTING } from '../../protocol/recovery-time.ts'
+import { quotation } from '../../util/quotation.ts'
 import { FIXED_MEMBERS } from '../shared/fixed-members.ts'
 import { drawStderrView } from '../shared/stderr-view.ts'
 import { predictHealth } from '../shared/uncertain-health.ts'
@@ -143,7 +144,7 @@ function modeOfServers(spec: Omit<ServerModeSpec, 'app'>): Mode {
       statusRow: (node, nodes) => serverStatusRow(columns, node, nodes),
       createView: () => drawStderrView,
       describeEvent: (node, { type, text, term, line, isUpdate }) => {
-        if (type === FATAL_LINE_EVENT) return isUpdate === true ? null : `${node} logged: ${String(line)}`
+        if (type === FATAL_LINE_EVENT) return isUpdate === true ? null : `${node} logged: ${quotation(String(line))}`
         if (type === 'problem') return `warning: ${String(text)}`
         if (type !== labels?.event) return null
         return `${node} is the ${labels.lead}${typeof term === 'number' ? `, ${labels.term} ${term}` : ''}`

@@ -10,18 +10,10 @@ import type { Mode, Settings } from '../mode.ts'
 import { namedValues, passedNames, spelledNames, type Variables } from '../program-environment.ts'
 import { isCredentialName, loginSecretsOf, secretsIn } from './credential-search.ts'
 import { credentialsInFile, type FileSyntax } from './file-credentials.ts'
-import { isRecord, parseJson, textsIn } from './json-path.ts'
+import { isRecord, membersOf, parseJson, textsIn } from './json-path.ts'
 import { passwordArgumentsIn } from './password-arguments.ts'
 import { expandDefaults } from './variable-defaults.ts'
-import {
-  isHarmless,
-  isTokenLike,
-  secretLikePartsOf,
-  tokensIn,
-  type WithheldValue,
-  withheldArguments,
-  withheldVariables,
-} from './withheld-values.ts'
+import { isHarmless, isTokenLike, secretLikePartsOf, tokensIn, type WithheldValue, withheldArguments } from './withheld-values.ts'
 
 export type { Variables }
 
@@ -108,18 +100,19 @@ export class Credentials {
     this.#addFromCommands(text)
   }
 
-  /** Takes the variables of an application, by name. */
-  addFromVariables(variables: unknown): void {
-    this.#search('env', variables)
-    this.#withhold(withheldVariables(variables))
+  /** Takes the variables of an application. A program may print a value without its name, so it is masked wherever it stands. */
+  addVariables(values: readonly WithheldValue[]): void {
+    for (const { name, value } of values) {
+      this.#search('env', { [name]: value })
+      this.#add(tokensIn(value))
+      if (!isHarmless(value)) this.index.add(value)
+    }
   }
 
-  /** A program may print such a value without its name, so it is masked wherever it stands. */
+  /** In a `.env` file, a credential is masked wherever it stands even if it is an ordinary word. */
   addFromEnvFile(values: readonly WithheldValue[]): void {
-    for (const { name, value } of values) {
-      this.addFromVariables({ [name]: value })
-      if (!isHarmless(value) || (this.#isCredential(name, value) && !SWITCH.test(value))) this.index.add(value)
-    }
+    this.addVariables(values)
+    for (const { name, value } of values) if (this.#isCredential(name, value) && !SWITCH.test(value)) this.index.add(value)
   }
 
   addFromFile(text: string, syntax: FileSyntax): void {
@@ -166,7 +159,8 @@ export class Credentials {
 
   #addFromSetting(name: string, text: string): void {
     if (name === 'app-env') {
-      this.addFromVariables(parseJson(text) ?? Object.fromEntries(text.split(/\s+/).map((pair) => pair.split(/=(.*)/))))
+      const variables = parseJson(text) ?? Object.fromEntries(text.split(/\s+/).map((pair) => pair.split(/=(.*)/)))
+      this.addVariables(membersOf(variables).map(([name, value = '']) => ({ name, value: String(value) })))
       return
     }
     this.#search(name, parseJson(text) ?? text)

@@ -1,5 +1,6 @@
 /** Parses the `write` and the `read` with which a user describes an application or a service that speaks HTTP. */
 
+import { quotation } from '../../util/quotation.ts'
 import { parseDuration } from '../../util/units.ts'
 import type { HttpRequestTemplate, ReadDescription } from '../mode.ts'
 import { type Paging, parsePaging, parseSelector, parseSuccess, RequestError } from './answer-statements.ts'
@@ -17,8 +18,9 @@ const DEFAULT_CATCH_UP_MS = 10_000
 const MAX_CATCH_UP_MS = 90_000
 
 /** Returns the method and the path of one write. Other values stay in their braces, since they may be secret. */
-export function writeLine({ method, path }: Pick<HttpRequestTemplate, 'method' | 'path'>, id: string): string {
-  return `${method} ${path.replaceAll('{id}', id)}`
+export function requestLine({ method, path }: Pick<HttpRequestTemplate, 'method' | 'path'>, id: string): string {
+  // A query may hold a key.
+  return `${method} ${path.replaceAll('{id}', id).replace(/(?<=\?).+/, quotation)}`
 }
 
 /** Adds the id to a write's line if it travels in the body or a header. */

@@ -1,10 +1,6 @@
-/**
- * Finds the values of an application's variables and commands that results leave out because they are not plainly harmless. So a
- * credential of an unknown form or name stays out too.
- */
-import { SHELL_VARIABLE } from '../../util/masking/credential-shapes.ts'
+/** Finds the arguments of an application's commands that may be secrets, and the words that read like keys. */
 import { isCredentialName } from './credential-search.ts'
-import { isRecord, membersOf, parseJson } from './json-path.ts'
+import { isRecord, parseJson } from './json-path.ts'
 
 /** A value, and the word before it: the name of its variable, or the previous word of its command. */
 export interface WithheldValue {
@@ -17,16 +13,9 @@ const NUMBER = /^-?\d{1,6}(?:\.\d{1,3}){0,3}[a-zA-Z%]{0,3}$/
 /** Such as `production`, `INFO` or `utf-8`. */
 const PLAIN_WORD = /^(?:[A-Z]?[a-z]{1,11}|[A-Z]{1,11})(?:-?\d)?$/
 const PLACEHOLDER = /\$?\{[\w.-]+\}/g
-const VARIABLES = new RegExp(SHELL_VARIABLE, 'g')
 const FILE_NAME = /^[\w./-]+\.[a-z]{1,4}$|^\.{1,2}\/[\w./-]*$/
-/** Such as `redis-cli` or `db:migrate`. */
-const SUBCOMMAND = /^[a-z]+(?:[-:_][a-z]+)*$/
 /** A longer word with one dash may be an option and its value, as in `mysql -psecret`. */
 const OPTION = /^(?:--[a-z-]*|-[a-zA-Z]{1,2})$/
-const SHORT_OPTION = /^-[a-zA-Z]$/
-/** The one short option whose value is a file by convention, as in `psql -f schema.sql`. */
-const FILE_OPTION = '-f'
-const SHELL_OPERATOR = /^(?:&&?|\|\|?|;)$/
 const WORD = /(?:"(?:[^"\\]|\\.)*"|'[^']*'|[^\s"']|["'])+/g
 const MIN_TOKEN_LENGTH = 12
 /** A run of at least ten characters that no usual syntax uses as a separator. It does not begin with the dash of an option. */
@@ -37,11 +26,6 @@ const PROPERTY_NAME = /(?<![\w.])\w+(?:\.\w+)+=(?=\w)/g
 const WHOLE_VALUE = /[^\s"'`=,;:@&?\\<>(){}[\]]+(?:={1,2}(?![\w{$]))?/g
 /** The body of a PEM block (RFC 7468). */
 const PRIVATE_KEY = /PRIVATE KEY-----([^-]+)/g
-
-/** No shell expands these values, so a `$` is part of them. */
-export function withheldVariables(variables: unknown): WithheldValue[] {
-  return membersOf(variables).flatMap(([name, value]) => (isHarmless(String(value)) ? [] : { name, value: String(value) }))
-}
 
 /** `setting` is a command line, or JSON with a list of words or a map of commands. */
 export function withheldArguments(setting: string): WithheldValue[] {
@@ -88,10 +72,6 @@ export function isHarmless(value: string): boolean {
   return written === '' || NUMBER.test(written) || PLAIN_WORD.test(written)
 }
 
-function withoutVariables(word: string): string {
-  return word.replace(VARIABLES, '')
-}
-
 export function wordsOf(line: string): string[] {
   return (line.match(WORD) ?? []).map(unquoted)
 }
@@ -100,29 +80,14 @@ function unquoted(word: string): string {
   return /^(["']).*\1$/s.test(word) ? word.slice(1, -1) : word
 }
 
+/** The value of an option may be a password, whatever it looks like. */
 function withheldWords(words: readonly string[]): WithheldValue[] {
-  const withheld: WithheldValue[] = []
-  let hasProgram = false
-  let hasOptions = false
-  for (const [at, word] of words.entries()) {
-    const previous = words[at - 1] ?? ''
+  return words.flatMap((word, at) => {
     const [, name, value = ''] = /^([\w-]+)=(.*)$/s.exec(word) ?? []
-    if (SHELL_OPERATOR.test(word)) {
-      hasProgram = false
-      hasOptions = false
-    } else if (name !== undefined) {
-      if (!isHarmless(withoutVariables(unquoted(value)))) withheld.push({ name, value: unquoted(value) })
-    } else if (!hasProgram) hasProgram = true
-    else if (OPTION.test(word)) hasOptions = true
-    else if (!isHarmlessArgument(withoutVariables(word), previous, hasOptions)) withheld.push({ name: previous, value: word })
-  }
-  return withheld
-}
-
-function isHarmlessArgument(word: string, previous: string, followsOptions: boolean): boolean {
-  if (word.replace(PLACEHOLDER, '') === '') return true
-  if (isCredentialName(previous)) return false
-  // One letter does not say what its value is: `-a` gives redis-cli a password.
-  if (SHORT_OPTION.test(previous)) return NUMBER.test(word) || (previous === FILE_OPTION && FILE_NAME.test(word))
-  return isHarmless(word) || FILE_NAME.test(word) || (!followsOptions && SUBCOMMAND.test(word))
+    if (name !== undefined) return isHarmless(unquoted(value)) ? [] : { name, value: unquoted(value) }
+    const previous = words[at - 1]
+    if (previous === undefined || OPTION.test(word) || word.replace(PLACEHOLDER, '') === '') return []
+    const isPlain = !OPTION.test(previous) && !isCredentialName(previous) && (isHarmless(word) || FILE_NAME.test(word))
+    return isPlain ? [] : { name: previous, value: word }
+  })
 }

@@ -23,7 +23,17 @@ export function diagnosisRows({ symptom, seen, request, log, cure }: Diagnosis):
 /** Returns the diagnoses of a lab, each after an empty line, and then the remarks. */
 export function adviceLines(suite: SuiteResult): readonly string[] {
   const rowLines = ([label, lines]: DiagnosisRow): string[] => lines.map((line, at) => (at === 0 ? label : '').padEnd(10) + line)
-  return [...(suite.diagnoses ?? []).flatMap((diagnosis) => ['', ...diagnosisRows(diagnosis).flatMap(rowLines)]), ...remarksOf(suite)]
+  const place = placeOfLogs(suite)
+  const logs = place === undefined ? [] : rowLines(['logs', [place]])
+  const diagnoses = (suite.diagnoses ?? []).flatMap((diagnosis) => ['', ...diagnosisRows(diagnosis).flatMap(rowLines)])
+  return [...logs, ...diagnoses, ...remarksOf(suite)]
+}
+
+/** Says where the words of the programs are, if the result has left them out. */
+export function placeOfLogs({ omitsLogs, folder }: Pick<SuiteResult, 'omitsLogs' | 'folder'>): string | undefined {
+  if (omitsLogs !== true) return undefined
+  const place = folder === null ? 'on the terminal' : `in nodes/ and events.jsonl of ${folder}`
+  return `the words of other programs are left out here. They are ${place}, and --with-logs adds them`
 }
 
 /** Names the application of a lab by its command and its folder; undefined if the lab has none. */

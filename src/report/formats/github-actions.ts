@@ -2,8 +2,9 @@
 
 import { isAbsolute } from 'node:path'
 import { escapeControls } from '../../util/control-characters.ts'
+import { exit } from '../../util/exit-code-table.ts'
 import { caveatsOfSuite } from '../caveats.ts'
-import { statusOfCheck, unexplainedIncidents } from '../exit-codes.ts'
+import { exitOfSuite, statusOfCheck, unexplainedIncidents } from '../exit-codes.ts'
 import type { RunResult, SuiteResult } from '../result.ts'
 import { runName } from '../run-name.ts'
 import { notesOfRun } from '../run-notes.ts'
@@ -11,7 +12,7 @@ import { tablesOf } from '../run-tables.ts'
 import { type RunWarning, warningsOfRun } from '../run-warnings.ts'
 import type { Table } from '../table.ts'
 import type { LabNote } from '../warning.ts'
-import { adviceLines } from './diagnosis-phrases.ts'
+import { adviceLines, placeOfLogs } from './diagnosis-phrases.ts'
 import { describeEarlyEnd, failureLocation, failureSummary, incidentLine, incidentTitle } from './reporter-phrases.ts'
 import { caveatLine, locatedMessage, NO_VERDICT_WHEN_STRICT } from './scope-phrases.ts'
 import { describeSimulation } from './simulation-phrases.ts'
@@ -64,7 +65,8 @@ function workflowCommands(level: 'error' | 'warning' | 'notice', annotations: re
  * input or a file outside it.
  */
 function locationProperties(file: string | undefined, line: number): string {
-  return file === undefined || file === '-' || isAbsolute(file) ? '' : `file=${escapeProperty(file)},line=${line},`
+  const isInRepository = file !== undefined && file !== '-' && !isAbsolute(file) && !file.startsWith('../')
+  return isInRepository ? `file=${escapeProperty(file)},line=${line},` : ''
 }
 
 function annotationsOfSuite(suite: SuiteResult): readonly Annotation[] {
@@ -90,7 +92,7 @@ function annotationsOfSuite(suite: SuiteResult): readonly Annotation[] {
 export function githubStepSummary(run: RunResult): string {
   const [[head = '', rule = '', ...rows] = [], ...others] = tablesOf(run, 'document').map(markdownTable)
   const lines = [head, rule]
-  const warnings = [...caveatList(run), ...warningList(warningsOfRun(run)), ...messageList('**Notes**', notesOfRun(run))]
+  const warnings = [...caveatList(run), ...warningList(warningsOfRun(run)), ...messageList('**Notes**', notesOfRun(run)), ...logList(run)]
   let length = warnings.join('\n').length
   for (const [at, row] of rows.entries()) {
     length += row.length
@@ -116,6 +118,14 @@ function caveatList({ suites, omitted }: RunResult): readonly string[] {
   )
   const earlier = (omitted?.caveats ?? []).map((caveat) => `an earlier round: ${caveatLine(caveat)}`)
   return bulletList('**Not ruled out**', [...new Set([...listed, ...earlier])])
+}
+
+function logList({ suites }: RunResult): readonly string[] {
+  const unpassed = suites.filter((suite) => suite.omitsLogs === true && exitOfSuite(suite) !== exit.passed)
+  return bulletList(
+    '**Logs**',
+    unpassed.map((suite) => `${suite.title} [${runName(suite)}]: ${placeOfLogs(suite)}`),
+  )
 }
 
 function warningList(warnings: readonly RunWarning[]): readonly string[] {

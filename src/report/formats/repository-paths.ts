@@ -1,22 +1,17 @@
 /** Rewrites result paths relative to the repository root, which CI systems need in order to link a failure to its line. */
 import { realpathSync } from 'node:fs'
-import { isAbsolute, relative, resolve, sep } from 'node:path'
+import { relative, resolve } from 'node:path'
 import type { RunResult } from '../result.ts'
 
 export function repositoryRoot({ GITHUB_WORKSPACE, CI_PROJECT_DIR }: Readonly<Record<string, string | undefined>>): string | null {
   return GITHUB_WORKSPACE || CI_PROJECT_DIR || null
 }
 
-/** Makes the result's paths relative to the repository. A file outside it gets an absolute path, and standard input stays `-`. */
+/** Makes the result's paths relative to the repository. Standard input stays `-`. */
 export function withRepositoryPaths(run: RunResult, root: string | null, cwd = process.cwd()): RunResult {
   if (root === null) return run
   const from = realPathOrSelf(root)
-  const toRepositoryPath = (file: string): string => {
-    if (file === '-') return file
-    const path = resolve(cwd, file)
-    const inside = relative(from, realPathOrSelf(path))
-    return inside.split(sep)[0] === '..' || isAbsolute(inside) ? path : inside
-  }
+  const toRepositoryPath = (file: string): string => (file === '-' ? file : relative(from, realPathOrSelf(resolve(cwd, file))))
   const warningsOf = ({ warnings }: Pick<RunResult, 'warnings'>): Pick<RunResult, 'warnings'> =>
     warnings === undefined
       ? {}

@@ -1,27 +1,31 @@
 /** Writes a run's HTML page to a file, using a worker thread. */
+
 import { dirname, resolve } from 'node:path'
 import { Worker } from 'node:worker_threads'
 import { bundlePath } from '../../util/io/bundle-paths.ts'
 import { EnvironmentFailure, systemReasonOf } from '../../util/io/environment-errors.ts'
 import { makeFolder } from '../../util/io/make-folder.ts'
 import { requireRunFolder } from '../run-lookup.ts'
+import type { SharingOptions } from '../sharing/shared-view.ts'
 import type { PageRequest } from './render-worker.ts'
 
 /**
  * Writes a run's HTML page and returns its size in bytes. Rejects with RunNotFound (no run in the folder) or EnvironmentFailure (write
  * failed).
  */
-export function writePage(folder: string, file: string): Promise<number> {
-  return new PreparedPage(folder, file).write()
+export function writePage(folder: string, file: string, sharing: SharingOptions = {}): Promise<number> {
+  return new PreparedPage(folder, file, sharing).write()
 }
 
 /** A page whose thread can start while the run goes on, and read the history as it grows. */
 export class PreparedPage {
   readonly #folder: string
   readonly #file: string
+  readonly #sharing: SharingOptions
   #thread: { readonly worker: Worker; readonly bytes: Promise<number> } | null = null
 
-  constructor(folder: string, file: string) {
+  constructor(folder: string, file: string, sharing: SharingOptions = {}) {
+    this.#sharing = sharing
     this.#folder = folder
     this.#file = file
   }
@@ -53,6 +57,7 @@ export class PreparedPage {
       folder: resolve(requireRunFolder(this.#folder)),
       file: resolve(this.#file),
       followsRun,
+      withLogs: this.#sharing.withLogs,
       script: process.argv[1] ?? '',
     }
     const worker = new Worker(bundlePath('report.js'), { workerData: request, name: 'report', execArgv: [] })

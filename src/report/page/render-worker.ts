@@ -1,12 +1,14 @@
 /** Worker thread that renders a page, so that reading a long run does not block a running lab. */
+
 import { once } from 'node:events'
 import { parentPort, workerData } from 'node:worker_threads'
 import { assert } from '../../protocol/assert.ts'
 import { writeFileAtomically } from '../../util/io/atomic-write.ts'
 import { followHistory } from '../recording/history-follower.ts'
+import type { SharingOptions } from '../sharing/shared-view.ts'
 import { MAX_PAGE_BYTES, renderPageWithinLimit } from './render-within-size-limit.ts'
 
-export interface PageRequest {
+export interface PageRequest extends SharingOptions {
   readonly folder: string
   readonly file: string
   /** If true, the thread reads the history as it grows, and renders the page when it receives a message. */
@@ -15,11 +17,11 @@ export interface PageRequest {
   readonly script: string
 }
 
-const { folder, file, followsRun, script } = workerData as PageRequest
+const { folder, file, followsRun, script, withLogs } = workerData as PageRequest
 // The page's commands are written as the terminal prints them, and `commandHint` reads the script from here.
 process.argv[1] = script
 assert(parentPort !== null, 'the page worker runs in a thread')
 const history = followsRun ? await followHistory(folder, once(parentPort, 'message')) : null
-const text = await renderPageWithinLimit(folder, MAX_PAGE_BYTES, history)
+const text = await renderPageWithinLimit(folder, MAX_PAGE_BYTES, history, { withLogs })
 writeFileAtomically(file, text)
 parentPort.postMessage(Buffer.byteLength(text))

@@ -48,7 +48,7 @@ export function renderRunPage(recording: ReportData, tooLarge: number | null = n
     { id: 'view', name: "The protocol's view", content: modeViewSection(recording) },
     { id: 'apart', name: 'Who reached whom', content: partitionsSection(recording) },
     { id: 'load', name: 'Throughput and latency', content: throughputLatencySection(recording) },
-    { id: 'output', name: "The application's output", content: applicationOutputSection(recording) },
+    { id: 'output', name: recording.view.hidesOutput ? 'Logs' : "The application's output", content: applicationOutputSection(recording) },
     { id: 'moments', name: 'Messages', content: messagesSection(recording, highlights) },
     { id: 'lab', name: recording.lab === null ? 'What was typed' : 'The lab', content: labTranscriptSection(recording) },
     { id: 'facts', name: 'Details', content: runDetailsSection(recording) },
@@ -118,16 +118,16 @@ function reproductionHelp(recording: ReportData): Html {
         : `Open a new lab with the same ${result === null && recording.story.started.seed === null ? 'settings' : 'seed'}. The new lab starts empty, and does not repeat ${lab === null ? 'your' : 'these'} commands:`
   const replayHint = isLab
     ? EMPTY_HTML
-    : html`<p class="note">Watch ${recording.explanation.trace?.hasOwnTime ? 'the whole' : 'this'} run again:</p>${commandBox(`splitbrain replay ${shellQuote(folder)}`)}`
+    : html`<p class="note">Watch ${recording.explanation.trace?.hasOwnTime ? 'the whole' : 'this'} run again:</p>${commandBox(recording, `splitbrain replay ${shellQuote(folder)}`)}`
   const debugHint = recording.hasSavedSteps
-    ? html`<p class="note">Go through the steps above in the debugger, and try others:</p>${commandBox(`splitbrain debug ${shellQuote(folder)}`)}`
+    ? html`<p class="note">Go through the steps above in the debugger, and try others:</p>${commandBox(recording, `splitbrain debug ${shellQuote(folder)}`)}`
     : EMPTY_HTML
-  return html`${debugHint}${replayHint}<p class="note">${about}</p>${commandBox(command)}
+  return html`${debugHint}${replayHint}<p class="note">${about}</p>${commandBox(recording, command)}
 <p class="note">Type it in the folder where the run was started.</p>`
 }
 
-function commandBox(command: string): Html {
-  return html`<div class="again"><code data-copy="">${commandHint(command)}</code></div>`
+function commandBox({ view }: ReportData, command: string): Html {
+  return html`<div class="again"><code data-copy="">${view.text(commandHint(command))}</code></div>`
 }
 
 /** Returns the command that reproduces the run. If the run has no result, the command opens a lab with the same mode, size and seed. */

@@ -10,6 +10,7 @@ import type { EndpointId } from '../../protocol/machine.ts'
 import type { HealthState } from '../../protocol/mode.ts'
 import type { UserPeriod } from '../outage.ts'
 import type { CheckResult, SuiteResult, UserOutage } from '../result.ts'
+import type { SharedView } from '../sharing/shared-view.ts'
 import type { ApplicationLog } from './application-logs.ts'
 import type { PartitionPeriod } from './partition-periods.ts'
 import type { Explanation } from './trace-model.ts'
@@ -217,6 +218,8 @@ export interface TimelineOverview extends Pick<EventSummary, 'observed' | 'predi
 }
 
 export interface ReportData {
+  /** All other fields have passed this view, and so must whatever else is read from the run folder. */
+  readonly view: SharedView
   readonly name: string
   readonly endNs: number
   readonly result: SavedResult | null

@@ -6,6 +6,7 @@ import { writtenValueOf } from '../../events/causality/operation-messages.ts'
 import type { HistoryEvent } from '../../history/event-types.ts'
 import { type HistoryOperation, OperationPairer, pairOperations } from '../../history/operation-pairing.ts'
 import { asFiniteNumber, asString, type JsonObject } from '../../util/io/json-lines.ts'
+import { quotation } from '../../util/quotation.ts'
 import type { ShownOperation } from './model.ts'
 
 /** Limit on operations that await completion, to bound memory for a malformed history. Real runs never have this many. */
@@ -56,7 +57,7 @@ function confirmedBy({ invoke: { f, key, value }, completion, outcome }: History
 
 function answerOf(completion: HistoryEvent): string {
   const answer = formatCompletion(completion)
-  return completion.errorText === undefined ? answer : `${answer} (${completion.errorText})`
+  return completion.errorText === undefined ? answer : `${answer} (${quotation(completion.errorText)})`
 }
 
 /** Returns an identifier for an operation. It is the same in the history and in a checker's evidence, so the two can be matched. */

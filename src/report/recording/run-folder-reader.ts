@@ -1,16 +1,18 @@
 /** Reads a run folder into the data for its report. Files are read again, since the time windows to draw are known only after one pass. */
 
-import { basename, join } from 'node:path'
+import { basename, join, resolve } from 'node:path'
 import { validateEvent } from '../../events/event-schema.ts'
-import type { KnownEvent } from '../../events/event-types.ts'
+import type { EventOf, KnownEvent } from '../../events/event-types.ts'
 import { type SavedSteps, STEPS_FILE } from '../../events/saved-steps.ts'
 import { isEarlierWrite } from '../../history/earlier-run-writes.ts'
 import { WRITE } from '../../models/id-workload.ts'
 import { attempt } from '../../util/attempt.ts'
 import { readBounded } from '../../util/io/bounded-read.ts'
-import { lastTimeNs, readJsonLineBatches, readJsonLines, type SkippedLines } from '../../util/io/json-lines.ts'
+import { asString, lastTimeNs, readJsonLineBatches, readJsonLines, type SkippedLines } from '../../util/io/json-lines.ts'
 import { OutageTracker } from '../outage.ts'
 import { isRunOpen } from '../run-lookup.ts'
+import { pathsOf, withoutOutput } from '../sharing/shared-result.ts'
+import { SharedView, type SharingOptions } from '../sharing/shared-view.ts'
 import { appCopiesOf, readApplicationLogs } from './application-logs.ts'
 import { collectVerdicts, isViolation } from './check-verdicts.ts'
 import { ClientTracks, ThroughputBuckets } from './client-activity.ts'
@@ -44,7 +46,9 @@ export async function readRecording(
   folder: string,
   budget: DetailBudget = FULL_BUDGET,
   history: readonly ShownOperation[] | null = null,
+  sharing: SharingOptions = {},
 ): Promise<ReportData> {
+  const view = await sharedViewOf(folder, sharing)
   const files = { events: join(folder, 'events.jsonl'), history: join(folder, 'history.jsonl') }
   const unread: SkippedLines = { lines: 0 }
   const endNs = Math.max(await lastTimeNs(files.events), await lastTimeNs(files.history))
@@ -68,7 +72,7 @@ export async function readRecording(
   const partitions = new PartitionTracker(budget.cuts)
   let appCopies: readonly string[] = []
   let firstMessageNs: number | undefined
-  for await (const event of eventsIn(files.events, unread)) {
+  for await (const event of eventsIn(files.events, unread, view)) {
     if (event.type === 'messages') firstMessageNs ??= event.records.map(([atUs]) => atUs * 1e3).find((ns) => ns >= (firstOperationNs ?? 0))
     if (event.type === 'started') appCopies = appCopiesOf(event)
     summariser.onEvent(event)
@@ -77,24 +81,25 @@ export async function readRecording(
   const story = summariser.summary()
   // A run writes its result before it gives up its folder, so one that ends right now is not taken for killed.
   const isOpen = isRunOpen(folder)
-  const result = parseSavedResult(await readOrNull(join(folder, 'result.json')))
+  const stored = parseSavedResult(await readOrNull(join(folder, 'result.json')))
+  const result = stored && withoutOutput(stored, view)
   const judgements = collectVerdicts(story, result, budget.witness)
   const notable = notableMoments(story, judgements.filter(isViolation))
   const moments = notable.length > 0 || firstMessageNs === undefined ? notable : [firstMessagesMoment(firstMessageNs)]
   const { windows, left, violationsLeft } = chooseWindows(moments, endNs, budget.windows, budget.violationWindows)
-  const events = eventsIn(files.events, { lines: 0 })
+  const events = eventsIn(files.events, { lines: 0 }, view)
   const explained = await explainRealRun({ story, result, judgements }, events, operations(), budget.hiddenMessages)
   const saved = await readSavedSteps(folder, unread)
   const tracker = new OutageTracker(result?.outage?.allowances)
   const users = appCopies.length === 0 ? undefined : await readUsers(tracker, operations(), appCopies, budget.changes)
-  return {
+  const lab = await readOrNull(join(folder, 'lab.md'))
+  const data = view.data({
     name: basename(folder),
     endNs,
     result,
     isRunning: result === null && isOpen,
-    lab: labOf(await readOrNull(join(folder, 'lab.md')), result),
     story,
-    ...(appCopies.length > 0 && { applicationLogs: readApplicationLogs(folder, appCopies) }),
+    ...(appCopies.length > 0 && !view.hidesOutput && { applicationLogs: readApplicationLogs(folder, appCopies) }),
     ...(users !== undefined && { users }),
     overview: overviewOf(story, budget.changes),
     apart: partitions.all(endNs),
@@ -103,11 +108,25 @@ export async function readRecording(
     judgements,
     explanation: saved === null ? explained : { ...explained, ...explainSavedSteps(saved, budget.steps) },
     hasSavedSteps: saved !== null,
-    closeUps: await readWindowDetails(files.events, operations(), windows, story, judgements, budget),
+    closeUps: await readWindowDetails(eventsIn(files.events, { lines: 0 }, view), operations(), windows, story, judgements, budget),
     windowsLeft: left,
     violationWindowsLeft: violationsLeft,
     unread: unread.lines,
+  })
+  return { ...data, lab: labOf(lab && view.labText(lab), data.result), view }
+}
+
+/** A run that has no event `started` may have failed to start another program. */
+async function sharedViewOf(folder: string, sharing: SharingOptions): Promise<SharedView> {
+  const result = parseSavedResult(await readOrNull(join(folder, 'result.json')))
+  const paths = [resolve(folder), ...(result === null ? [] : pathsOf(result))]
+  for await (const fields of readJsonLines(join(folder, 'events.jsonl'), { lines: 0 })) {
+    const event = fields.type === 'started' ? (validateEvent(fields) as EventOf<'started'> | null) : null
+    if (event === null) continue
+    const { driver, settings = {}, source, folder: labFolder } = event
+    return new SharedView({ ...sharing, isForeign: driver !== undefined, settings, paths: [...paths, source, asString(labFolder)] })
   }
+  return new SharedView({ ...sharing, isForeign: result === null || result.driver !== undefined, settings: result?.settings ?? {}, paths })
 }
 
 async function readUsers(
@@ -124,11 +143,12 @@ async function readUsers(
 }
 
 /** Yields the valid events, also those of types that `KnownEvent` does not list. The others count as unread. */
-async function* eventsIn(path: string, unread: SkippedLines): AsyncGenerator<KnownEvent> {
+async function* eventsIn(path: string, unread: SkippedLines, view: SharedView): AsyncGenerator<KnownEvent> {
   for await (const fields of readJsonLines(path, unread)) {
     const event = validateEvent(fields)
     if (event === null) unread.lines += 1
-    else yield event as KnownEvent
+    const shared = event && view.event(event as KnownEvent)
+    if (shared !== null) yield shared
   }
 }
 
@@ -139,7 +159,7 @@ async function* operationsIn(path: string, unread: SkippedLines): AsyncGenerator
 }
 
 async function readWindowDetails(
-  eventsFile: string,
+  events: AsyncIterable<KnownEvent>,
   operations: OperationBatches,
   windows: readonly WindowDetail['window'][],
   { lanes }: EventSummary,
@@ -149,7 +169,7 @@ async function readWindowDetails(
   const collectors = windows.map(
     (window) => new WindowCollector(window, { messages: budget.messagesPerWindow, operations: budget.operationsPerWindow }),
   )
-  for await (const event of eventsIn(eventsFile, { lines: 0 })) {
+  for await (const event of events) {
     const logEvent = logEventOf(event)
     if (logEvent !== null) for (const collector of collectors) collector.addLogEvent(logEvent)
     if (event.type === 'messages') for (const collector of collectors) collector.addMessages(event)

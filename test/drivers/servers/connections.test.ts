@@ -70,7 +70,7 @@ test('a client keeps its node after a conflict, and leaves it after a refusal or
 
 test('a refused connection fails an operation with via, and makes any other try the next node', async () => {
   const { run, log } = openClient({}, ['n1'])
-  expect(await run('put', 'ok', { via: 'n1' })).toMatchObject({ outcome: 'fail', why: 'cannot connect to n1: ECONNREFUSED' })
+  expect(await run('put', 'ok', { via: 'n1' })).toMatchObject({ outcome: 'fail', why: 'cannot connect to n1: ‹ECONNREFUSED›' })
   expect(await run('put', 'ok')).toMatchObject({ outcome: 'ok', node: 'n2' })
   expect(log).toEqual(['open n2', 'put n2'])
 })

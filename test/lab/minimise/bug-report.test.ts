@@ -73,7 +73,7 @@ describe('the lines before a failure', () => {
     writeFileSync(join(folder, 'nodes/n1.log'), text)
     const samples = sizes.map((size, step) => `${JSON.stringify({ time: 10 * step * SECOND, sizes: { n1: size } })}\n`)
     if (sizes.length > 0) writeFileSync(join(folder, 'log-sizes.jsonl'), samples.join(''))
-    const [log] = await readLogs(folder, [seconds * SECOND], mask)
+    const [log] = await readLogs(folder, [seconds * SECOND], mask, [])
     return linesBeforeFailure(log, fatal).map((line) => line.text)
   }
 

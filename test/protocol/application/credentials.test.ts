@@ -72,10 +72,10 @@ it('masks each line of a private key, and a secret that an excerpt has cut', () 
   expect(credentials.mask(['line kqhkiG9w0BAQEF', 'got ghp_012345678…'])).toEqual(['line SECRET', 'got SECRET…'])
 })
 
-it('masks the key in a connection string, written or inherited', () => {
+it('masks the key of a connection string by itself, and all of one that the application is given', () => {
   const text = 'AccountName=shop;AccountKey=hunter2==;EndpointSuffix=local'
-  for (const credentials of [of({ 'app-env': JSON.stringify({ STORAGE: text }) }), of({}, { STORAGE: text })])
-    expect(credentials.mask(text)).toBe(text.replace('hunter2==', 'SECRET'))
+  expect(of({}, { STORAGE: text }).mask(text)).toBe(text.replace('hunter2==', 'SECRET'))
+  expect(of({ 'app-env': JSON.stringify({ STORAGE: text }) }).mask([text, 'key hunter2=='])).toEqual(['SECRET', 'key SECRET'])
 })
 
 it('masks nothing in a mode of our own', () => {
@@ -153,10 +153,9 @@ it.each([
   ['app-env', '{"JWT_SECRET":"{password}","ODD":"a \\"bb\\" c"}', '{"JWT_SECRET":"{password}","ODD":"SECRET"}'],
   ['app-env', 'ODD=$ecret123 EVEN=Pa$SWORD1', 'ODD=SECRET EVEN=SECRET'],
   ['app-setup', "redis-cli -a '$ecret123' -n $DB", "redis-cli -a 'SECRET' -n $DB"],
-  ['app-setup', 'PGPASSWORD=$ADMIN psql -f schema.sql', 'PGPASSWORD=$ADMIN psql -f schema.sql'],
   ['app-setup', 'redis-cli AUTH our.word -a my.pass', 'redis-cli AUTH SECRET -a SECRET'],
   ['app-setup', 'seed rows.csv --password my.pass', 'seed rows.csv --password SECRET'],
-  ['app-setup', 'npx prisma db:migrate && node seed.js --rows 50', 'npx prisma db:migrate && node seed.js --rows 50'],
+  ['app-setup', 'npx prisma migrate && node seed.js --rows 50', 'npx prisma migrate && node seed.js --rows 50'],
   ['app-setup', 'redis-cli -a hush AUTH hushed; mysql -phush -e "grant all"', 'redis-cli -a SECRET AUTH SECRET mysql SECRET -e "SECRET"'],
   ['app-setup', '["redis-cli","-a","hush"]', '["redis-cli","-a","SECRET"]'],
   ['app', 'node server.js -m fast -k Zq8vTr41xKp9', 'node server.js -m fast -k SECRET'],

@@ -1,6 +1,8 @@
 /** Says how a command of the application has ended, with its error and the end of its log. */
+
 import { failedJobIn } from '../../../protocol/application/background-jobs.ts'
 import { describeExit } from '../../../util/io/exit-status.ts'
+import { quotation } from '../../../util/quotation.ts'
 import type { ApplicationExit } from '../../driver.ts'
 import { lastLinesOf, type ProgramExit, withLogTail } from '../process/program-runner.ts'
 
@@ -23,7 +25,7 @@ export function explainExit(name: string | null, programExit: ProgramExit, isSta
   // A runtime may print hundreds of lines after the error itself, such as a stack or the fields of an object.
   const errorLine = exit.output.split('\n').findLast((line) => ERROR_LINE.test(line.slice(0, MAX_ERROR_CHARACTERS)))
   const error = exit.code === 0 ? undefined : errorLine?.slice(0, MAX_ERROR_CHARACTERS).trim()
-  const quoted = error === undefined ? '' : `, after "${error}"`
+  const quoted = error === undefined ? '' : `, after ${quotation(error)}`
   const text = withLogTail(`${subject} ended ${when}, with ${describeExit(exit)}${hint}${quoted}`, exit.output)
   return { code: exit.code, error, lastLines: lastLinesOf(exit.output), text }
 }

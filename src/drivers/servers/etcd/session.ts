@@ -9,6 +9,7 @@ import { outcomeOfStore } from '../../../modes/shared/client/store-outcome.ts'
 import type { EndpointId, Operation, ResultFacts } from '../../../protocol/machine.ts'
 import type { Settings } from '../../../protocol/mode.ts'
 import { messageOf } from '../../../util/error-message.ts'
+import { quotation } from '../../../util/quotation.ts'
 import type { ClientContext, Outcome, Session } from '../types.ts'
 import { EtcdError, Gateway } from './gateway.ts'
 import {
@@ -67,7 +68,7 @@ export class EtcdSession implements Session {
     } catch (error) {
       if (!(error instanceof EtcdError)) throw error
       if (['get', WATCH].includes(operation.f)) return failedRead(error)
-      return { ...classifyEtcdError(error.message), why: error.message, errorText: error.message }
+      return { ...classifyEtcdError(error.message), why: quotation(error.message), errorText: error.message }
     }
   }
 
@@ -161,7 +162,7 @@ function written({ header }: HeaderReply, fence: Fence | null, deletion?: Delete
 /** A read changes nothing, so it is a `fail` whatever the error is. */
 function failedRead(error: unknown): Outcome {
   const why = messageOf(error)
-  return { outcome: 'fail', code: classifyEtcdError(why).code, why, errorText: why }
+  return { outcome: 'fail', code: classifyEtcdError(why).code, why: quotation(why), errorText: why }
 }
 
 /** A comparison of values is always false for an absent key, so absence is tested by the revision. */

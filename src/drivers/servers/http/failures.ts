@@ -1,6 +1,7 @@
 /** The outcomes of requests whose answers do not serve. */
 
 import { UNUSABLE } from '../../../models/id-workload.ts'
+import { quotation } from '../../../util/quotation.ts'
 import type { Secrets } from '../../../util/secrets.ts'
 import type { Outcome } from '../types.ts'
 import { type HttpAnswer, redirectOf } from './exchange.ts'
@@ -40,5 +41,5 @@ export function excerptOf(body: string, secrets: Secrets): string {
     .replace(/<[^<>]*>/g, ' ')
     .replace(/[\s\p{C}]+/gu, ' ')
     .trim()
-  return text.length > EXCERPT_CHARACTERS ? `${text.slice(0, EXCERPT_CHARACTERS)}…` : text || 'no text'
+  return quotation(text.length > EXCERPT_CHARACTERS ? `${text.slice(0, EXCERPT_CHARACTERS)}…` : text) || 'no text'
 }

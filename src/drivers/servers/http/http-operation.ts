@@ -4,6 +4,7 @@ import { WRITE } from '../../../models/id-workload.ts'
 import { parseJson } from '../../../protocol/application/json-path.ts'
 import type { EndpointId, Operation } from '../../../protocol/machine.ts'
 import type { HttpRequestTemplate, HttpWorkload, ReadDescription } from '../../../protocol/mode.ts'
+import { quotation } from '../../../util/quotation.ts'
 import type { Outcome } from '../types.ts'
 import { type HttpAnswer, type HttpRequest, MAX_ANSWER_BYTES, redirectOf, TOO_LARGE } from './exchange.ts'
 import { excerptOf, failureOf, UnusableAnswer, unusableOutcome } from './failures.ts'
@@ -56,8 +57,8 @@ export class HttpOperation {
     if (success !== null) return meetsSuccess(success, answer, id) ? { outcome: 'ok' } : this.#failure(answer)
     const target = redirectOf(answer)
     if (target !== null) {
-      const pattern = this.#excerpt(target.pathname).replace(/[^/]*\d[^/]*/g, '*') + (target.search && '?*')
-      return this.#failure(answer, `success: { redirect: "${pattern}" }`)
+      const pattern = this.#target.secrets.mask(target.pathname).replace(/[^/]*\d[^/]*/g, '*') + (target.search && '?*')
+      return this.#failure(answer, this.#excerpt(`success: { redirect: "${pattern}" }`))
     }
     if (!is2xx(answer)) return this.#failure(answer)
     const { usual, isBeforeFaults } = this.#target
@@ -91,7 +92,7 @@ export class HttpOperation {
     for (let request: HttpRequest | null = this.#fill(template, ''); request !== null; ) {
       const { method, path, body } = request
       if (asked.has(path + body) || pages.length === MAX_PAGES)
-        throw new UnusableAnswer(`answers with an endless sequence of pages, at ${this.#target.secrets.mask(path)}`)
+        throw new UnusableAnswer(`answers with an endless sequence of pages, at ${quotation(this.#target.secrets.mask(path))}`)
       asked.add(path + body)
       const page = await this.#get(request, MAX_ANSWER_BYTES - bytes)
       bytes += page.bytes
@@ -99,7 +100,7 @@ export class HttpOperation {
       if (isPastLastPage(read, pages, page)) break
       if (NO_ROUTE_STATUSES.includes(page.status))
         throw new UnusableAnswer(
-          `answers ${method} ${this.#target.secrets.mask(path)} with ${page.status}; correct the request under "read:"`,
+          `answers ${method} ${quotation(this.#target.secrets.mask(path))} with ${page.status}; correct the request under "read:"`,
         )
       if (!isAnswered(template, page, '')) return this.#failure(page)
       if (read.ids !== null && !hasList(page, read.ids) && !EMPTY_JSON.test(page.body))

@@ -12,6 +12,7 @@ import { BoundedLog } from '../../../util/io/bounded-log.ts'
 import { EnvironmentFailure } from '../../../util/io/environment-errors.ts'
 import { isExecutableFile } from '../../../util/io/executable-file.ts'
 import { describeExit } from '../../../util/io/exit-status.ts'
+import { quotedLine } from '../../../util/quotation.ts'
 import { type DataFolders, isOpenToAll } from '../data-folders.ts'
 import { findProgram } from '../program-lookup.ts'
 import type { Command, CommandResult, RunOptions } from '../types.ts'
@@ -271,5 +272,5 @@ export function lastLinesOf(output: string): string[] {
 
 export function withLogTail(problem: string, output: string): string {
   const lines = lastLinesOf(output)
-  return lines.length === 0 ? `${problem}, and printed nothing` : [`${problem}. The end of its log:`, ...lines].join('\n  ')
+  return lines.length === 0 ? `${problem}, and printed nothing` : [`${problem}. The end of its log:`, ...lines.map(quotedLine)].join('\n  ')
 }

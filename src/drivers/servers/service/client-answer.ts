@@ -30,7 +30,7 @@ export function parseAnswer(
   quote = excerpt,
 ): Outcome | string {
   const answer = parseObject(line)
-  if (answer === null) return `printed "${quote(line)}", which is not a JSON object. Print logs to standard error`
+  if (answer === null) return `printed ${quote(line)}, which is not a JSON object. Print logs to standard error`
   const { type, error = null } = answer
   if (answer.id !== undefined && answer.id !== id) return `answered request ${id} with another id. Answer each request once`
   if (type !== 'ok' && type !== 'fail' && type !== 'info') return `answered ${quote(line)}, but "type" must be "ok", "fail" or "info"`
@@ -48,7 +48,7 @@ export function parseAnswer(
     if (type === 'fail' && isRollback(f, error)) return { outcome: type, code: 'conflict', why: 'it was rolled back because of a conflict' }
     const refusal = type === 'fail' ? REFUSALS.get(error) : undefined
     if (refusal !== undefined) return { outcome: type, code: String(error), why: refusal }
-    return { outcome: type, code: 'client', why: quote(why, MAX_ERROR_LENGTH), ...(error !== null && { errorText: why }) }
+    return { outcome: type, code: 'client', ...(error === null ? { why } : { why: quote(why, MAX_ERROR_LENGTH), errorText: why }) }
   }
   const coordination = parseCoordinationAnswer(f, answer, data, mayOmitReceipt)
   if (coordination !== null) return coordination

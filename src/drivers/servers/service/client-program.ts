@@ -6,6 +6,7 @@ import type { LauncherContext } from '../../../cluster/node-handle.ts'
 import type { EndpointId, Operation } from '../../../protocol/machine.ts'
 import { NOT_INHERITED, programEnvironment } from '../../../protocol/program-environment.ts'
 import { LineSplitter } from '../../../util/io/line-splitter.ts'
+import { quotation } from '../../../util/quotation.ts'
 import { excerpt } from '../../../util/yaml-reader.ts'
 import type { Command, Outcome } from '../types.ts'
 import { type ExpectedAnswer, parseAnswer } from './client-answer.ts'
@@ -45,7 +46,7 @@ export class ClientProgram {
   #hasExited = false
   #isStopped = false
   /** Masks before it cuts, since the masker may not recognise a part of a secret. */
-  readonly #quote: typeof excerpt = (text, maxLength) => excerpt(this.#options.mask(text), maxLength)
+  readonly #quote: typeof excerpt = (text, maxLength) => quotation(excerpt(this.#options.mask(text), maxLength))
 
   constructor(options: ClientProgramOptions) {
     this.#options = options
@@ -132,7 +133,7 @@ export class ClientProgram {
     const pending = this.#pending
     const answer =
       pending === null
-        ? `printed "${this.#quote(line)}" without a request. Print logs to standard error`
+        ? `printed ${this.#quote(line)} without a request. Print logs to standard error`
         : parseAnswer(line, pending, this.#quote)
     if (typeof answer === 'string') this.#fail(answer)
     else {

@@ -65,8 +65,9 @@ function formatVerdicts(status: string, { code, text = '' }: Answer): string[] {
 }
 
 /** Formats the answer to `exec`. Blank lines are left out, since a lab file cannot expect one. */
-function formatProgramOutput({ status, code, text = '', value }: Answer): string[] {
-  const [why = '', ...output] = text.split('\n')
+function formatProgramOutput({ status, code, text = '', value, quotes = [] }: Answer): string[] {
+  const [why = ''] = text.split('\n')
+  const output = quotes.flatMap((quote) => quote.split('\n'))
   const lines = status === 'ok' ? (value ?? 'ok').split('\n') : [withCode(status, code, why), ...output]
   return lines.filter((line) => line.trim() !== '').map(escapeControls)
 }

@@ -1,5 +1,7 @@
 /** Matches an answer against the expected lines of a lab file, and writes the expected lines for an answer. */
+
 import { unicodeEscape } from '../../../util/control-characters.ts'
+import { withoutMarks } from '../../../util/quotation.ts'
 import { showValue } from '../../../util/quoted-text.ts'
 import type { Answer } from '../../answer-types.ts'
 import { normalizeForComparison } from '../parser/unicode-normalizer.ts'
@@ -19,7 +21,8 @@ const NO_MORE_LINES = '(no more lines)'
 export function matchAnswer(expected: readonly string[], printed: PrintedAnswer): AnswerMatch {
   const head = headOf(printed)
   const actual = withHead(
-    printed.lines.map((line) => [line]),
+    // A lab need not write the marks around a program's words. In data, they count.
+    printed.lines.map((line) => (isData(printed.answer) ? [line] : [line, withoutMarks(line)])),
     head,
   )
   if (expected.length === 0 || linesMatch(expected, actual) || matchesSummary(expected, printed, head)) return { ok: true }

@@ -54,6 +54,8 @@ export interface FrontMatterContext {
   readonly protocolAt?: ProtocolLookup
   /** The settings of an application, from the command line. They override the front matter in modes with real servers. */
   readonly appSettings?: readonly AppOverride[] | undefined
+  /** Reads the file that the field `app-file` names, and returns its settings or the mistake. If omitted, the lab may name none. */
+  readonly appFileAt?: (path: string) => readonly AppOverride[] | string
   /** Whether the lab is only listed. Its protocol file is then not loaded, and a lab for any application needs no description of it. */
   readonly isListing?: boolean | undefined
   /** Whether a mode is a stand-in, so that a matrix may have names which only the real protocol knows. */
@@ -80,6 +82,7 @@ const KEYS = [
   'simulated',
   'cure',
   'matrix',
+  'app-file',
 ]
 /** The value of `app` in a lab that tests whichever application the command line describes. */
 const REQUIRED_APP = 'required'
@@ -101,7 +104,7 @@ interface Entry {
 
 /** Parses front matter that starts on line `firstLine` of its file, and reports every problem. Null if no mode can be determined. */
 export function readFrontMatter(text: string, firstLine: number, context: FrontMatterContext, report: ProblemReporter): FrontMatter | null {
-  const { modes, protocolAt, appSettings = [] } = context
+  const { modes, protocolAt } = context
   const counter = new LineCounter()
   const document = parseDocument(normalizeFrontMatter(text), { lineCounter: counter, prettyErrors: false, logLevel: 'silent' })
   const lineAt = (offset: number): number => firstLine + Math.max(1, counter.linePos(offset).line) - 1
@@ -118,6 +121,9 @@ export function readFrontMatter(text: string, firstLine: number, context: FrontM
   // The application's requests decide which commands and checks exist, so the blocks cannot be read if its description is wrong.
   const app = chosen.some(({ driver }) => driver !== undefined) ? entries.find(({ key }) => key === 'app') : undefined
   if (app !== undefined && appEntries(app, lineAt, report).length === 0) return null
+  const ofFile = appFileSettings(entries, chosen, context, report)
+  if (ofFile === null) return null
+  const appSettings = [...ofFile, ...(context.appSettings ?? [])]
   const needed = app !== undefined && scalarText(app.node) === REQUIRED_APP ? EXAMPLE_APP : []
   const missing = needed.filter((example) => !appSettings.some(({ name }) => name === example.name))
   if (app !== undefined && missing.length > 0 && context.isListing !== true) {
@@ -300,6 +306,25 @@ function flagAt(entries: readonly Entry[], name: string, report: ProblemReporter
   const text = scalarText(entry.node)
   if (text !== 'true' && text !== 'false') report(entry.line, `the field "${name}" takes true or false, not "${text ?? ''}"`)
   return text === 'true'
+}
+
+/** Returns the settings of the file that the field `app-file` names, or null after a mistake. */
+function appFileSettings(
+  entries: readonly Entry[],
+  modes: readonly Mode[],
+  { appFileAt, appSettings = [] }: FrontMatterContext,
+  report: ProblemReporter,
+): readonly AppOverride[] | null {
+  const entry = entries.find(({ key }) => key === 'app-file')
+  const isReplaced = appSettings.some(({ name, isOption }) => name === 'app' && isOption !== true)
+  if (entry === undefined || isReplaced) return []
+  const path = scalarText(entry.node)
+  const takesApp = modes.some(({ settings, driver }) => driver !== undefined && settings.some(({ name }) => name === 'app'))
+  const usage = 'the field "app-file" takes the path of a YAML file, in a mode with real servers'
+  const settings = path === null || !takesApp ? usage : (appFileAt?.(path) ?? 'the field "app-file" works only with "splitbrain run"')
+  if (typeof settings !== 'string') return settings
+  report(entry.line, settings)
+  return null
 }
 
 /** Returns the settings for which the value of `app` stands, each with its line. */

@@ -18,6 +18,7 @@ export function writeVerdict(folder: string, analysis: Analysis, record: TestRec
     file: '',
     title: options.challenge === null ? `maelstrom test: ${options.workload}` : `Challenge ${options.challenge}: ${options.workload}`,
     mode: maelstrom.name,
+    driver: maelstrom.driver,
     nodes: options.nodes.length,
     seed: String(options.seed),
     settings: { workload: options.workload, bin: options.bin },

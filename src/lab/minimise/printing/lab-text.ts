@@ -1,4 +1,5 @@
 /** Writes a script as a lab file. */
+
 import { relative } from 'node:path'
 import { stringify } from 'yaml'
 import type { Mode, Settings } from '../../../protocol/mode.ts'
@@ -10,6 +11,7 @@ import { mapPaths } from '../../run/options-from-settings.ts'
 import { labContext } from '../../suites/lab-loader.ts'
 import type { Recording } from '../recording/recording.ts'
 import { durationMs, type Script } from '../script.ts'
+import { isApplicationSetting } from './application-file.ts'
 import { type LabLine, linesOf, waitFor } from './script-lines.ts'
 
 /** A lab whose steps take longer gets its own time limit, of this many times their length. */
@@ -21,6 +23,8 @@ export interface TextOptions {
   readonly check?: string
   /** The folder to which paths are relative. Without it they are absolute. */
   readonly project?: string
+  /** The file that describes the application, in place of the lab's own settings. */
+  readonly appFile?: string | undefined
   /** A pause after each command. */
   readonly lagMs?: number | undefined
 }
@@ -38,10 +42,14 @@ export function changedSettings({ mode, settings, seed }: Recording): Settings {
 }
 
 /** Returns null if the script makes no lab. */
-export function labText(script: Script, recording: Recording, { check = 'replay', project, lagMs = 0 }: TextOptions): string | null {
+export function labText(
+  script: Script,
+  recording: Recording,
+  { check = 'replay', project, appFile, lagMs = 0 }: TextOptions,
+): string | null {
   const lines = linesOf(script, recording)?.flatMap((line) => [line, ...waitFor(lagMs)])
   if (lines === undefined || lines.length === 0) return null
-  const header = stringify(frontMatterOf(script, recording, project), { schema: 'failsafe', lineWidth: 0 })
+  const header = stringify(frontMatterOf(script, recording, project, appFile), { schema: 'failsafe', lineWidth: 0 })
   return `---\n${header}---\n# Regression test: ${check}\n\n\`\`\`lab\n${lines.map(formatLine).join('')}\`\`\`\n`
 }
 
@@ -50,15 +58,17 @@ function formatLine({ text, acceptsAnyAnswer, unprepared }: LabLine): string {
   return acceptsAnyAnswer ? `> ${text}\n*\n` : `> ${text}\n`
 }
 
-function frontMatterOf(script: Script, { mode }: Recording, project: string | undefined): Settings {
+function frontMatterOf(script: Script, { mode }: Recording, project: string | undefined, appFile: string | undefined): Settings {
   const isAdded = isCheckOf(mode, script.check) && !finalChecksOf(mode).includes(script.check)
-  const changes = Object.entries(script.settings).map(([name, value]) => ({ name, value }))
+  const own = Object.entries(script.settings).filter(([name]) => appFile === undefined || !isApplicationSetting(name))
+  const changes = own.map(([name, value]) => ({ name, value }))
   const settings = project === undefined ? changes : mapPaths(mode, changes, (path) => pathIfInside(project, path))
   const source = mode.source?.path
   const modeFile = source === undefined || project === undefined ? source : relativePath(project, source)
   return {
     mode: modeFile ?? mode.name,
     ...Object.fromEntries(settings.map(({ name, value }) => [name, value])),
+    ...(appFile !== undefined && { 'app-file': project === undefined ? appFile : relativePath(project, appFile) }),
     ...(script.settings.bug !== undefined && { 'excuse-bug': 'false' }),
     ...(script.allowsWarnings && { strict: 'false' }),
     ...(isAdded && { checks: script.check }),

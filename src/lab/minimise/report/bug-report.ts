@@ -23,7 +23,7 @@ import { actionsIn, hasWord } from './recorded-actions.ts'
 import { commandSection, filesSection, labSection } from './repeat-section.ts'
 import type { ReportFolder } from './report-folder.ts'
 import { filledLines, MAX_LINE_CHARACTERS, render, type Section } from './report-section.ts'
-import { type BugReportInput, maskerOf } from './report-text.ts'
+import { applicationCopiesOf, type BugReportInput, maskerOf } from './report-text.ts'
 import { allEntries, formatEntries, TOLD_EVENTS, timeLineOf } from './time-line.ts'
 import { TimeLineExcerpt } from './time-line-excerpt.ts'
 
@@ -65,8 +65,8 @@ export async function bugReport(input: BugReportInput, finding: Finding, attache
   const mask = maskerOf(input, folder, attached?.credentials)
   const record = await readRecord(folder)
   const site = failureSiteOf(lab.violation, finding, record)
-  const logs = await readLogs(folder, site.momentsNs, mask)
-  const timeLine = await timeLineOf(folder, record, finding.witness, logs, mask)
+  const logs = await readLogs(folder, site.momentsNs, mask, applicationCopiesOf(input))
+  const timeLine = await timeLineOf(folder, record, finding.witness, logs, mask, applicationCopiesOf(input))
   const labText = mask(attached?.labText ?? input.labText)
 
   const headline = headlineSection(finding, site, mask)

@@ -9,6 +9,7 @@ import { APP_SETTINGS } from '../../../protocol/application/app-spec.ts'
 import type { RuleStateRow } from '../../../protocol/display-types.ts'
 import { type FatalLine, fatalLineOf } from '../../../protocol/fatal-line.ts'
 import { PASS_ENV } from '../../../protocol/program-environment.ts'
+import { sharedSetting } from '../../../report/sharing/foreign-commands.ts'
 import { plural } from '../../../util/plural.ts'
 import { printCommand, withOptions } from '../../language/command-parts.ts'
 import { readLines } from '../recording/recording.ts'
@@ -39,6 +40,7 @@ export function systemSection({ recording, lab }: BugReportInput, site: FailureS
   const own = mode.faults?.transport === 'tcp' ? mode.settings.map(({ name }) => name).filter((name) => !LAB_SETTINGS.includes(name)) : []
   const stated = { ...Object.fromEntries(own.map((name) => [name, settings[name]])), ...lab.script.settings }
   const hosts = (events.find(({ type }) => type === 'started')?.hosts ?? {}) as Readonly<Record<string, MemberHosts>>
+  const isOfApplication = (name: string): boolean => mode.driver !== undefined && name.startsWith('app')
   const run = lab.result.simulated === undefined ? 'run on real processes' : 'simulated run'
   const rows: (readonly [label: string, parts: readonly string[]])[] = [
     ['system', [`${mode.name}, ${plural(Number(settings.nodes), 'node')}`]],
@@ -48,7 +50,10 @@ export function systemSection({ recording, lab }: BugReportInput, site: FailureS
     ...lab.trials.map(([name, text]) => [name, [text]] as const),
     ['trigger', triggersOf(lab)],
     ['faults', faultsInForce(events, site.momentsNs[0])],
-    ['settings', Object.entries(stated).map(([name, value]) => `${name}=${value}`)],
+    [
+      'settings',
+      Object.entries(stated).map(([name, value]) => `${name}=${isOfApplication(name) ? sharedSetting(name, value ?? '') : value}`),
+    ],
     ['addresses', Object.entries(hosts).map(([id, { real, front }]) => `${id} ${real} (proxy ${front})`)],
   ]
   const lines = rows.flatMap(([label, parts]) =>

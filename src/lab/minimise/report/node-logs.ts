@@ -1,10 +1,9 @@
 /** Reads the logs of a run's processes for a bug report: masked, and with the time of each line where that is known. */
-import { existsSync, readdirSync, readSync, statSync } from 'node:fs'
+import { readdirSync, readSync, statSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
 import { stripVTControlCharacters } from 'node:util'
 import { attempt } from '../../../util/attempt.ts'
-import { maskedLogName } from '../../../util/io/program-output.ts'
 import { withOpenFile } from '../../../util/io/with-open-file.ts'
 import { LOG_SIZES_FILE, LONGEST_SAMPLE_MS, type LogSizes } from '../../run/recording/log-sizes.ts'
 import { readLines } from '../recording/recording.ts'
@@ -24,7 +23,6 @@ export interface LogLine {
 export interface NodeLog {
   /** The process that wrote it. */
   readonly id: string
-  readonly isOfApplication: boolean
   readonly lines: readonly LogLine[]
   /** For each moment, the time of the last line that may precede it. */
   readonly cutsNs: readonly number[]
@@ -35,20 +33,21 @@ interface Sample {
   readonly size: number
 }
 
-/** Of a log that is too long, only the parts around the moments are read, or else its end. Empty logs are left out. */
-export async function readLogs(folder: string, momentsNs: readonly number[], mask: Mask): Promise<NodeLog[]> {
+/**
+ * Of a log that is too long, only the parts around the moments are read, or else its end. Empty logs are left out, and so are those
+ * of the `copies` of an application, which may hold the user's secrets.
+ */
+export async function readLogs(folder: string, momentsNs: readonly number[], mask: Mask, copies: readonly string[]): Promise<NodeLog[]> {
   const sizes = await readLines<LogSizes>(join(folder, LOG_SIZES_FILE), () => true)
   const names = attempt(() => readdirSync(join(folder, 'nodes'))) ?? []
+  const isOfApplication = (name: string): boolean => copies.some((id) => name.startsWith(`${id}.`))
   const logs: NodeLog[] = []
-  for (const name of names.filter((one) => one.endsWith('.log') && !one.endsWith(maskedLogName('')))) {
+  for (const name of names.filter((one) => one.endsWith('.log') && !isOfApplication(one))) {
     const id = basename(name, '.log')
-    // Only an application's own copy of its log lacks the tokens that its login has received. It has no times.
-    const masked = join(folder, 'nodes', maskedLogName(id))
-    const isOfApplication = existsSync(masked)
-    const [file, samples] = isOfApplication ? [masked, []] : [join(folder, 'nodes', name), samplesOf(sizes, id)]
+    const samples = samplesOf(sizes, id)
     const cutsNs = momentsNs.map((momentNs) => cutOf(samples, momentNs))
-    const lines = attempt(() => linesOfLog(file, samples, cutsNs, mask)) ?? []
-    if (lines.some(({ text }) => text.trim() !== '')) logs.push({ id, isOfApplication, lines, cutsNs })
+    const lines = attempt(() => linesOfLog(join(folder, 'nodes', name), samples, cutsNs, mask)) ?? []
+    if (lines.some(({ text }) => text.trim() !== '')) logs.push({ id, lines, cutsNs })
     await setImmediate()
   }
   return logs

@@ -13,6 +13,7 @@ import { EnvironmentFailure, systemReasonOf } from '../../../util/io/environment
 import { isInside } from '../../../util/io/path-containment.ts'
 import { printCommand } from '../../language/command-parts.ts'
 import { readTextFile } from '../../suites/encoding-aware-file.ts'
+import { APPLICATION_FILE } from '../printing/application-file.ts'
 import { labText } from '../printing/lab-text.ts'
 import { manifestOf } from './client-libraries.ts'
 import { type BugReportInput, credentialsOfReport, withoutPaths } from './report-text.ts'
@@ -73,7 +74,9 @@ export function reportFolderOf(input: BugReportInput, check: string): ReportFold
     isExecutable: (statSync(path).mode & 0o100) !== 0,
   })
   const labDir = ofExec[0]?.dir ?? root
-  const text = labText(lab.script, recording, { check, project: labDir }) ?? ''
+  const appFile = input.hasAppFile === true ? join(labDir, APPLICATION_FILE) : undefined
+  const withheld = appFile === undefined ? [] : [{ path: appFile, why: 'it describes the application, and may hold secrets' }]
+  const text = labText(lab.script, recording, { check, project: labDir, appFile }) ?? ''
   const ofLab = masked(join(labDir, lab.file), text, credentials.maskFile(text))
   const maskedService = withoutComments(service.text, (value) => credentials.maskFile(value))
   const ofService = masked(source.path, service.text, credentials.mask(maskedService.text))
@@ -81,7 +84,7 @@ export function reportFolderOf(input: BugReportInput, check: string): ReportFold
   const own = [ofLab, ofService, ...(manifest === null ? [] : [{ path: MANIFEST, content: manifest.text }])]
   return {
     files: [...own, ...files.map(copyOf).filter(({ path }) => !own.some((other) => other.path === path))],
-    leftOut: leftOut.map(({ path, why }) => ({ path: relative(root, path), why })),
+    leftOut: [...withheld, ...leftOut].map(({ path, why }) => ({ path: relative(root, path), why })),
     setup: manifest?.hasDependencies === true ? ['npm install'] : [],
     install: installCommandsIn(service.values),
     labFile: ofLab.path,

@@ -4,10 +4,12 @@ import { readFileSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
 import { credentialsOfRun } from '../../../drivers/run-credentials.ts'
+import { appIds } from '../../../protocol/application/app-spec.ts'
 import { loginSecretsOf } from '../../../protocol/application/credential-search.ts'
 import type { Credentials, Variables } from '../../../protocol/application/credentials.ts'
 import { attempt } from '../../../util/attempt.ts'
 import { printableOutput } from '../../../util/io/program-output.ts'
+import { withoutQuotations } from '../../../util/quotation.ts'
 import { Secrets } from '../../../util/secrets.ts'
 import type { Recording } from '../recording/recording.ts'
 import type { Violation } from '../violation.ts'
@@ -19,6 +21,8 @@ export interface BugReportInput {
   readonly recording: Recording
   readonly lab: ReportedLab
   readonly labText: string
+  /** Whether the lab names a file for the description of its application. A report never has that file. */
+  readonly hasAppFile?: boolean
   /** The folder of the original run. */
   readonly runFolder: string
   /** The other findings of that run. */
@@ -37,7 +41,13 @@ export function credentialsOfReport({ recording, inherited, project }: BugReport
 export function maskerOf(input: BugReportInput, folder: string, credentials = credentialsOfReport(input)): Mask {
   const password = attempt(() => readFileSync(join(folder, 'password'), 'utf8').trim()) || null
   const secrets = new Secrets(password, loginSecretsOf(input.recording.settings), credentials.index)
-  return (text) => withoutPaths(printableOutput(text, secrets), { [folder]: 'RUN', [input.project]: '.' })
+  // The lines of a server's log are not marked as quotations, and so they stay.
+  const withoutWords = applicationCopiesOf(input).length > 0 ? withoutQuotations : (text: string): string => text
+  return (text) => withoutPaths(withoutWords(printableOutput(text, secrets)), { [folder]: 'RUN', [input.project]: '.' })
+}
+
+export function applicationCopiesOf({ recording: { mode, settings } }: Pick<BugReportInput, 'recording'>): readonly string[] {
+  return mode.driver === undefined ? [] : appIds(settings)
 }
 
 /** Replaces each path with its name, and then the home folder. */

@@ -98,11 +98,9 @@ export class TimeLineExcerpt {
   }
 }
 
-/** An application's log may explain a failure that no operation attributes to it, so it gets a place beside those of the servers. */
-function logsToQuote(logs: readonly NodeLog[], { nodes, fatal }: FailureSite): NodeLog[] {
+function logsToQuote(logs: readonly NodeLog[], { nodes }: FailureSite): NodeLog[] {
   const failing = nodes.flatMap((id) => logs.filter((log) => log.id === id))
-  const ofApplication = fatal === undefined ? logs.filter((log) => log.isOfApplication && !failing.includes(log)).slice(0, 1) : []
-  return failing.length === 0 ? logs.slice(0, MAX_LOGS) : [...failing.slice(0, MAX_LOGS - ofApplication.length), ...ofApplication]
+  return (failing.length === 0 ? logs : failing).slice(0, MAX_LOGS)
 }
 
 /** Returns the entries that precede any of the moments, the nearest first. */

@@ -40,9 +40,12 @@ export async function timeLineOf(
   witness: readonly HistoryEvent[],
   logs: readonly NodeLog[],
   mask: Mask,
+  copies: readonly string[],
 ): Promise<TimeLine> {
   // The live check knows only a part of the history, so its text is left out where the proof has the whole.
-  const isTold = ({ type, which }: LabEvent): boolean => which !== 'predicted' && !(type === 'broken' && witness.length > 0)
+  const isRepeated = ({ type }: LabEvent): boolean => type === 'broken' && witness.length > 0
+  const isOutput = ({ event }: LabEvent): boolean => copies.length > 0 && Object(event).type === 'output'
+  const isTold = (event: LabEvent): boolean => event.which !== 'predicted' && !isRepeated(event) && !isOutput(event)
   const entriesOf = (types: readonly string[]): Entry[] =>
     inOrder(events.flatMap((event) => (types.includes(event.type) && isTold(event) ? eventEntries(event, mask) : [])))
   return {

@@ -1,5 +1,7 @@
 /** Sends a workload's request and validates the reply, by the rules that all of Maelstrom's workloads share. */
+
 import { isInteger, isObject, type Json, type JsonObject, stringifyExact } from '../../../util/exact-json.ts'
+import { quotation } from '../../../util/quotation.ts'
 import { errorKindOf } from './error-codes.ts'
 import type { Completion, Rpc } from './types.ts'
 
@@ -94,7 +96,7 @@ export async function request(
     const { name, isDefinite } = errorKindOf(reply.code)
     const code = reply.code === undefined ? 'an error without a code' : `error ${show(reply.code)} (${name})`
     const errorText = errorTextOf(reply)
-    const why = `the node answered ${code}${errorText ? `: ${errorText}` : ''}`
+    const why = `the node answered ${code}${errorText ? `: ${quotation(errorText)}` : ''}`
     return { failure: { type: outcome(isDefinite), error: name, why, ...(errorText !== null && { facts: { errorText } }) } }
   }
   const problem = findReplyProblem(reply, `${body.type}_ok`, fields)

@@ -7,6 +7,7 @@ import type { EndpointId } from '../../../../protocol/machine.ts'
 import type { HttpRequestTemplate } from '../../../../protocol/mode.ts'
 import { messageOf } from '../../../../util/error-message.ts'
 import { describeExit } from '../../../../util/io/exit-status.ts'
+import { quotation } from '../../../../util/quotation.ts'
 import type { Secrets } from '../../../../util/secrets.ts'
 import type { ScriptExit, ScriptRequest } from '../../../driver.ts'
 import type { Address } from '../../types.ts'
@@ -186,5 +187,5 @@ function maskCredentials(text: string): string {
 function keysOf({ body }: HttpAnswer): string {
   const json = parseJson(body)
   const keys = isRecord(json) ? Object.keys(json).filter((key) => /^[a-z_-]{1,30}$/i.test(key)) : []
-  return keys.length === 0 ? '' : `; its keys are ${keys.slice(0, MAX_NAMED_KEYS).join(', ')}`
+  return keys.length === 0 ? '' : `; its keys are ${quotation(keys.slice(0, MAX_NAMED_KEYS).join(', '))}`
 }
