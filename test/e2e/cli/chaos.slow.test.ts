@@ -1,6 +1,6 @@
 /** Tests `splitbrain chaos` and `chaos start faults=auto` through the built command. */
 import { readFileSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { join, resolve } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { repetitions } from '../../depth.ts'
 import { describeWith } from '../../needs.ts'
@@ -14,7 +14,7 @@ async function run(line, dir = freshFolder()) {
   const { code, out, err } = await runBuilt([...line.split(' '), '--json', '-'], '', dir)
   const { suites } = JSON.parse(out || '{"suites":[]}')
   const violated = suites.flatMap(({ checks }) => checks.flatMap(({ name, verdict }) => (verdict === 'invalid' ? name : [])))
-  return { code, err, dir, suites, violated }
+  return { code, err, dir, suites: suites.map((suite) => ({ ...suite, folder: suite.folder && resolve(dir, suite.folder) })), violated }
 }
 
 function commandsOfChaos({ folder }) {

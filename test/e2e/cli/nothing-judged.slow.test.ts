@@ -44,7 +44,7 @@ describe('a protocol without a rule', LONG, () => {
     const dir = folderWith()
     await runBuilt(`${CHAOS} --json out.json`.split(' '), '', dir)
     const [{ folder }] = JSON.parse(readFileSync(join(dir, 'out.json'), 'utf8')).suites
-    const stored = JSON.parse(readFileSync(join(folder, 'result.json'), 'utf8'))
+    const stored = JSON.parse(readFileSync(join(dir, folder, 'result.json'), 'utf8'))
     expect(stored.warnings).toMatchObject([{ code: 'nothing-judged' }])
     expect(stored.status).not.toBe('passed')
   })

@@ -45,14 +45,14 @@ async function runBatch(labs: readonly GeneratedLab[], timing: number): Promise<
     const file = `labs/${lab.name}.md`
     const suite = suites.find((each) => each.file === file)
     if (suite?.folder == null) throw new Error(`${file} did not run in ${dir}:\n${out}`)
-    const historyFile = join(suite.folder, 'history.jsonl')
+    const historyFile = join(dir, suite.folder, 'history.jsonl')
     const lines = out.split('\n')
     runs.push({
       lab,
       suite,
       junit: junit.children.find(({ attributes }) => attributes.file === file),
       tableRow: wholeRowAt(lines, lines.lastIndexOf(`${file} (simulated)`) + 2),
-      events: readJsonLines(join(suite.folder, 'events.jsonl')),
+      events: readJsonLines(join(dir, suite.folder, 'events.jsonl')),
       history: readJsonLines(historyFile),
       checkExitCode:
         isAskedByNode(lab.plan.mode) && !lab.plan.isClaimOnly

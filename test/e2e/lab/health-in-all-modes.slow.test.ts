@@ -110,7 +110,7 @@ export default p.define({ roles: { n1 }, operations: { buy: {} }, ${declared} })
   writeFileSync(join(dir, 'shop.js'), source)
   const { code, err, suite } = await run('mode: ./shop.js', `load start rate=20/s; wait 4s; ${claims}`, dir)
   expect(code, err).toBe(0)
-  expect((await runBuilt(['check', join(suite.folder, 'history.jsonl'), '--model', 'available'])).code).toBe(checkCode)
+  expect((await runBuilt(['check', join(dir, suite.folder, 'history.jsonl'), '--model', 'available'])).code).toBe(checkCode)
 })
 
 test('a limit on failures does not pass over a request that began late in its wait', async () => {

@@ -99,7 +99,7 @@ describe.runIf(process.platform === 'linux')('a failure of a service', LONG, () 
     expect((await run(dir, 'run lab.md')).code).toBe(1)
     const { code, out, err } = await run(dir, 'minimise')
     const [lab, report] = ['minimal.md', 'bug-report.md'].map((name) => readFileSync(join(dir, '.splitbrain/latest', name), 'utf8'))
-    expect([code, ...[lab, report, out].map((text) => text.includes('hush-jwt-1'))], out + err).toEqual([0, true, false, false])
+    expect([code, ...[lab, report, out].map((text) => text.includes('hush-jwt-1'))], out + err).toEqual([0, false, false, false])
   })
 
   test('is replayed with the real text of a masked command', async (context) => {

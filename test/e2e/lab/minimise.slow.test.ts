@@ -48,7 +48,7 @@ test('the example of the chaos guide gives the lab that it shows, which fails wi
   const dir = freshFolder()
   // The longer limit keeps a slow machine from ending the work early.
   const { code, out } = await runBuilt(`${line} --minimise-time 5m --json -`.split(' '), '', dir)
-  const [{ folder }] = JSON.parse(out).suites
+  const folder = join(dir, JSON.parse(out).suites[0].folder)
   const lab = join(folder, 'minimal.md')
   expect([code, readdirSync(join(dir, '.splitbrain/runs')).filter((name) => name.includes('replays'))]).toEqual([1, []])
   expect([latestOf(dir), readFileSync(lab, 'utf8')]).toEqual([realpathSync(folder), shown])

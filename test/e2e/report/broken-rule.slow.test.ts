@@ -23,7 +23,7 @@ async function explain(lines) {
   writeFileSync(join(cwd, 'lab.md'), `---\nmode: primary\nnodes: 3\nreplication: async\nseed: 1\n---\n~~~lab\n${lines.join('\n')}\n~~~\n`)
   await runBuilt(['run', 'lab.md', '--simulated', '--json', 'result.json'], '', cwd)
   const [{ folder }] = JSON.parse(readFileSync(join(cwd, 'result.json'), 'utf8')).suites
-  return (await readRecording(folder)).explanation
+  return (await readRecording(join(cwd, folder))).explanation
 }
 
 test('a discarded write is shown with its fault, the new primary and the setting', async () => {

@@ -17,7 +17,7 @@ async function runLab(frontMatter: string, lines: readonly string[]) {
   const cwd = openFolder()
   writeFileSync(join(cwd, 'lab.md'), `---\n${frontMatter}\n---\n# A lab\n\`\`\`lab\n${lines.join('\n')}\n\`\`\`\n`)
   const { code, out } = await runBuilt(['run', 'lab.md', '--json', 'result.json'], '', cwd)
-  const folder: string = JSON.parse(readFileSync(join(cwd, 'result.json'), 'utf8')).suites[0].folder
+  const folder = join(cwd, JSON.parse(readFileSync(join(cwd, 'result.json'), 'utf8')).suites[0].folder)
   return { code, out, folder, ...(await readRecording(folder)).explanation }
 }
 

@@ -48,7 +48,7 @@ test.each([
   await runBuilt(['run', 'a.md', '--simulated', '--repeat', '2', '--json', 'result.json'], '', folder)
   const { suites } = JSON.parse(readFileSync(join(folder, 'result.json'), 'utf8'))
   const readsOf = (suite) =>
-    readFileSync(join(suite.folder, 'history.jsonl'), 'utf8')
+    readFileSync(join(folder, suite.folder, 'history.jsonl'), 'utf8')
       .trim()
       .split('\n')
       .map((line) => JSON.parse(line))

@@ -25,10 +25,10 @@ async function run(version, lines) {
   writeFileSync(join(dir, 'client.cjs'), CLIENT)
   writeFileSync(join(dir, 'service.yaml'), JSON.stringify(service))
   writeFileSync(join(dir, 'lab.md'), `---\nmode: ./service.yaml\nchecks: none\n---\n~~~lab\n${lines.join('\n')}\n~~~\n`)
-  const { code, out } = await runBuilt(['run', 'lab.md', '--report', 'out'], '', dir)
+  const { code, out } = await runBuilt(['run', 'lab.md', '--report', 'out', '--with-logs'], '', dir)
   const [suite] = JSON.parse(readFileSync(join(dir, 'out/result.json'), 'utf8')).suites
   const linesOf = (file) =>
-    readFileSync(join(suite.folder, file), 'utf8')
+    readFileSync(join(dir, suite.folder, file), 'utf8')
       .split('\n')
       .filter((line) => line !== '')
       .map((line) => JSON.parse(line))

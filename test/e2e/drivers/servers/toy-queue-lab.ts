@@ -40,7 +40,9 @@ export async function runQueueLab(bugs: string, ...lines: string[]): Promise<Que
   const { code, out, err } = await runBuilt(['run', 'lab.md', '--json', '-'], '', dir)
   const [suite] = out === '' ? [] : (JSON.parse(out) as RunResult).suites
   if (suite?.folder == null) throw new Error(`the lab did not run: ${err}`)
-  const history = readFileSync(join(suite.folder, 'history.jsonl'), 'utf8').trimEnd().split('\n')
+  const history = readFileSync(join(dir, suite.folder, 'history.jsonl'), 'utf8')
+    .trimEnd()
+    .split('\n')
   const finalReads = history.map((line): HistoryEvent => JSON.parse(line)).filter((event) => event.type === 'ok' && isFinalRead(event))
   return { code, suite, check: suite.checks.find(({ name }) => name === 'queue'), finalReads }
 }
