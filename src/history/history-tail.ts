@@ -6,7 +6,7 @@ import type { HistoryEvent } from './event-types.ts'
 
 export const HISTORY_TAIL_FILE = 'history-tail.jsonl'
 
-/** A load that only writes values to its numbered keys. */
+/** The numbered keys to which a load writes values. A load that does more has a line `anything` too. */
 export interface LoadReach {
   readonly firstKey: number
   readonly keys: number

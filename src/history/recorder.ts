@@ -2,7 +2,7 @@ import type { EndpointId, OperationResult } from '../protocol/machine.ts'
 import { EARLIER_RUN_CLIENT, type EarlierWrite } from './earlier-run-writes.ts'
 import { EventColumns } from './event-columns.ts'
 import type { Fault, FaultEvent, HistoryEvent, OperationRequest } from './event-types.ts'
-import type { LoadReach, UnwrittenWrites } from './history-tail.ts'
+import type { UnwrittenWrites } from './history-tail.ts'
 import { completionEvent, invokeEvent } from './operation-events.ts'
 import { ProcessNumbering } from './process-numbering.ts'
 import { type OpenTransaction, TransactionNumbering } from './transaction-numbering.ts'
@@ -131,10 +131,10 @@ export class HistoryRecorder {
 
   /**
    * Opens a stream for another thread's events. The recorder assigns new process numbers by client, so one client's operations must not
-   * overlap. Without `reach`, the thread may write anything.
+   * overlap. `writes` says what the thread may write.
    */
-  source(name: string, reach?: LoadReach): RecorderSource {
-    this.#options.onUnwritten?.(reach === undefined ? { kind: 'anything' } : { kind: 'load', ...reach })
+  source(name: string, writes: readonly UnwrittenWrites[] = [{ kind: 'anything' }]): RecorderSource {
+    for (const one of writes) this.#options.onUnwritten?.(one)
     const watermark = { upToNs: this.#watermarkNs }
     this.#sources.add(watermark)
     return {

@@ -34,6 +34,8 @@ export function policyViolation(command: ParsedCommand, policy: CommandPolicy): 
     if (reason !== undefined && !policy.allowedCommands.has(word)) return `"${word}" is not allowed in this block: ${reason}`
     if (nested.name === 'exec') return 'a solution may not run a program'
     if (choosesProgram(nested, policy)) return 'a solution may not choose the program that the nodes run, or its arguments'
+    if (jobFilesOf(nested).some((files) => !policy.allowedCommands.has(files)))
+      return 'a solution may not choose the code of a job, or the files that it reads and writes'
     if (nested.name === 'let' && policy.reservedVariables.has(nested.variable))
       return `$${nested.variable} is defined by the lab; use another name`
     if (expectsViolation(nested) && !policy.allowedCommands.has(VIOLATION)) return 'a solution may not expect a check to fail'
@@ -62,6 +64,13 @@ function runKeyOf(file: string): string {
   return `run ${file}`
 }
 
+/** With `files=`, the job's name may be a script, and `out=` replaces a file. A solution may only repeat the answer key's choice. */
+function jobFilesOf(command: ParsedCommand): readonly string[] {
+  if (command.name !== 'mode-data') return []
+  const { files, out } = command.options.own ?? {}
+  return command.word === 'job' && files !== undefined ? [`job ${JSON.stringify([command.key, files, out])}`] : []
+}
+
 export function commandKeysOf({ steps }: LabBlock): string[] {
   return steps.flatMap(({ command }) => {
     const chain = nestedCommands(command)
@@ -69,6 +78,7 @@ export function commandKeysOf({ steps }: LabBlock): string[] {
     return [
       ...chain.map(commandKeyOf),
       ...labFiles,
+      ...chain.flatMap(jobFilesOf),
       ...(command.background ? ['&'] : []),
       ...(chain.some(expectsViolation) ? [VIOLATION] : []),
     ]

@@ -21,9 +21,11 @@ const MAX_LOAD_KEYS = 10_000
 export interface HistoryGap {
   readonly mayBeAnything: boolean
   readonly loads: readonly LoadReach[]
+  /** The keys of the steps of transactions. */
+  readonly keys: readonly string[]
 }
 
-export const ANY_GAP: HistoryGap = { mayBeAnything: true, loads: [] }
+export const ANY_GAP: HistoryGap = { mayBeAnything: true, loads: [], keys: [] }
 
 /**
  * Repairs `copy`, the history of the run in `folder`. It removes half a line, and appends the requests that were sent but not recorded.
@@ -39,6 +41,7 @@ export function restoreHistoryEnd(copy: string, folder: string): HistoryGap {
   return {
     mayBeAnything: alone.length < requests.length || tail.some(({ kind }) => kind === 'anything'),
     loads: tail.filter((writes) => writes.kind === 'load'),
+    keys: requests.flatMap(({ txn, key }) => (txn === undefined || key === null ? [] : [key])),
   }
 }
 
@@ -46,14 +49,14 @@ export function mayHaveWritten({ mayBeAnything, loads }: HistoryGap, key: string
   return mayBeAnything || (loads.length > 0 && isNumberedKey(key))
 }
 
-/** Whether a write in the gap can have left this result. A load with a `LoadReach` never removes a key. */
+/** Whether a write in the gap can have left this result. A load that can remove a key makes the gap `mayBeAnything`. */
 export function mayExplain(gap: HistoryGap, key: string, { value = null }: OperationResult): boolean {
   return gap.mayBeAnything || (value !== null && mayHaveWritten(gap, key))
 }
 
-/** The keys that a load may have written for the first time in the gap. */
-export function keysOfLoads({ loads }: HistoryGap): readonly string[] {
-  return loads.flatMap(({ firstKey, keys }) => numberedKeys(firstKey, Math.min(keys, MAX_LOAD_KEYS)))
+/** The keys that may have been written for the first time in the gap, as far as they are known. */
+export function keysInGap({ loads, keys }: HistoryGap): readonly string[] {
+  return [...keys, ...loads.flatMap((load) => numberedKeys(load.firstKey, Math.min(load.keys, MAX_LOAD_KEYS)))]
 }
 
 function readTail(folder: string, historyBytes: number, wasCut: boolean): readonly UnwrittenWrites[] {

@@ -14,7 +14,7 @@ import { readInRounds } from '../expect/checks/final-read-rounds.ts'
 import { clusterPortOf } from '../run/cluster-inspector.ts'
 import type { RunPort } from '../run/run-interface.ts'
 import { earlierHistoryPath } from './data-copy.ts'
-import { ANY_GAP, type HistoryGap, keysOfLoads, mayExplain, restoreHistoryEnd } from './history-end.ts'
+import { ANY_GAP, type HistoryGap, keysInGap, mayExplain, restoreHistoryEnd } from './history-end.ts'
 import { checkEarlierWrites } from './lost-write-check.ts'
 import type { RecordedRun } from './recorded-run-loader.ts'
 import { recordedWrites } from './recorded-writes.ts'
@@ -64,7 +64,7 @@ export async function resumeRun(run: RunPort, { name, folder }: RecordedRun): Pr
   const recorded = new Set(keys)
   const hasGap = gap.mayBeAnything || gap.loads.length > 0
   if (hasGap) for (const key of (await run.mode.data?.recentKeys?.(clusterPortOf(run))) ?? []) keys.add(key)
-  for (const key of keysOfLoads(gap)) keys.add(key)
+  for (const key of keysInGap(gap)) keys.add(key)
   const [found] = await Promise.all([readInitialValues(run, [...keys]), cleanUpEarlierRun(run)])
   const unread = new Set([...keys].filter((key) => !found.has(key)))
   run.history.recorder.seedEarlierWrites(await buildInitialWrites(file, { found, unread, queues, locks, gap }))

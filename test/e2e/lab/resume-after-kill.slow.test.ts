@@ -111,6 +111,16 @@ it.each([
   expect(LOSS.test(notes)).toBe(isLost)
 })
 
+it('reads the keys of a transaction that was not recorded', async () => {
+  const dir = freshFolder()
+  const session = await startSession(dir, ['--mode', 'sharded'])
+  await session.type('begin', 'put a 2', 'put c 1', 'commit')
+  await session.kill()
+  const notes = await notesOfResume(dir)
+  expect(notes).toMatch(/ 3 keys/)
+  expect(notes).not.toMatch(LOSS)
+})
+
 it('leaves the loss unknown if a killed run has no list of its last writes, as in earlier releases', async () => {
   const dir = freshFolder()
   const session = await startSession(dir, RAFT)

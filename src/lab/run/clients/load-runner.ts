@@ -1,6 +1,7 @@
 /** Starts and stops the load generator of a run, one load at a time. Its operations go into the run's history. */
 
 import type { FinishedOperation } from '../../../cluster/health/operation-evidence.ts'
+import type { UnwrittenWrites } from '../../../history/history-tail.ts'
 import type { HistoryRecorder, RecorderSource } from '../../../history/recorder.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { onlyWritesValues } from '../../../workload/load/operation-generator.ts'
@@ -126,7 +127,8 @@ export class LoadRunner {
   async #start(plan: LoadPlan): Promise<ActiveLoad> {
     const epoch = this.#nextEpoch()
     const isPlain = !this.#drawsOwnRequests && plan.transactions === undefined && onlyWritesValues(plan.mix)
-    const source = this.#recorder.source(`load${epoch}`, isPlain ? { firstKey: plan.firstKey ?? 1, keys: plan.keys } : undefined)
+    const ofKeys: UnwrittenWrites = { kind: 'load', firstKey: plan.firstKey ?? 1, keys: plan.keys }
+    const source = this.#recorder.source(`load${epoch}`, isPlain ? [ofKeys] : [ofKeys, { kind: 'anything' }])
     const onEvent = pairLoadEvents(plan.timeoutMs, this.#onOperation)
     this.schedule.onLoadStart()
     const onReport = (report: LoadReport): void => {
