@@ -8,11 +8,6 @@ import { LongestFirst } from './test/runner/longest-first.mjs'
 
 const MINUTE_MS = 60_000
 const MOCKED = 'test/**/*.mocked.test.ts'
-/**
- * Node 20 optimises a function so early that, for short tests, the compiler costs more than it saves. This budget is 15 times its default.
- * The flag belongs to that version of V8, and Node refuses to start with a flag that it does not know.
- */
-const OPTIMISE_LATER = process.versions.node.startsWith('20.') ? ['--interrupt-budget=1000000'] : []
 
 export default defineConfig({
   plugins: [constantExports, embeddedScripts, relativeImports],
@@ -25,7 +20,7 @@ export default defineConfig({
     allowOnly: false,
     sequence: { sequencer: LongestFirst },
     // All projects share one cache of transformed sources, in node_modules.
-    experimental: { fsModuleCache: true },
+    fsModuleCache: true,
     testTimeout: MINUTE_MS,
     hookTimeout: HANG_MS + MINUTE_MS,
     expect: { poll: { timeout: HANG_MS } },
@@ -43,7 +38,7 @@ export default defineConfig({
           exclude: ['test/e2e/**', 'test/soak/**', MOCKED],
           maxWorkers: '100%',
           // The comparisons of our imitations with Node call its deprecated functions too.
-          execArgv: ['--no-deprecation', ...OPTIMISE_LATER],
+          execArgv: ['--no-deprecation'],
           sequence: { groupOrder: 1 },
         },
       },

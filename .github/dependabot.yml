@@ -14,7 +14,7 @@ updates:
       # The types must match the oldest Node that package.json admits.
       - dependency-name: '@types/node'
         update-types: ['version-update:semver-major']
-      # Newer major versions need Node 22, and src/build/ink-patches.mjs depends on Ink's source.
+      # src/build/ink-patches.mjs depends on Ink's source.
       - dependency-name: ink
         update-types: ['version-update:semver-major']
   - package-ecosystem: npm

@@ -7,10 +7,6 @@ function leave(code, sentence) {
   process.exit(code)
 }
 
-function tooOld(major, minor) {
-  return major < 20 || (major === 20 && minor < 19)
-}
-
 function loadCli() {
   try {
     return require('../dist/cli.cjs')
@@ -20,9 +16,9 @@ function loadCli() {
 }
 
 function launch(version, platform) {
-  if (tooOld(Number(version[0]), Number(version[1]))) leave(3, `needs Node 20.19 or newer; this is Node ${version.join('.')}`)
+  if (Number.parseInt(version, 10) < 26) leave(3, `needs Node 26 or newer; this is Node ${version}`)
   if (platform === 'win32') leave(3, 'native Windows cannot stop and continue processes; use WSL')
   loadCli().launch(process.argv.slice(2))
 }
 
-launch(process.versions.node.split('.'), process.platform)
+launch(process.versions.node, process.platform)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 
 const FIRST_SURROGATE = 0xd800
 const SURROGATES = 0x800

@@ -12,7 +12,7 @@ const isSetUp = (): boolean => basename(tmpdir()).startsWith(PREFIX)
 export default function setup(): () => void {
   // Vitest calls this once for each project. Nested folders would make the paths of Unix sockets too long.
   if (isSetUp()) return () => undefined
-  // No test uses TLS. With this variable Node 20 loads all certificates at startup, which triples the cost of each of thousands of starts.
+  // No test uses TLS. With this variable Node loads all certificates at startup, which triples the cost of each of thousands of starts.
   delete process.env.NODE_EXTRA_CA_CERTS
   if (process.env.SPLITBRAIN_IMITATE_MACOS === '1') {
     process.env.NODE_OPTIONS = `--require ${JSON.stringify(join(import.meta.dirname, 'macos-preload.cjs'))}`

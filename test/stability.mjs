@@ -74,7 +74,7 @@ async function repeat(file, times, company) {
 }
 
 function start(args) {
-  const child = execa(process.execPath, args, { cwd: scratch, stdio: 'ignore', reject: false })
+  const child = execa(process.execPath, args, { cwd: scratch, stdio: 'ignore', reject: false }).nodeChildProcess
   children.add(child)
   child.once('exit', () => children.delete(child))
   return child

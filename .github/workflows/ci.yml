@@ -29,7 +29,6 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        node: [20, 22, 24, 26]
         parts: [types lint unit e2e, macos simulated, slow-unit, slow-e2e, slice]
     env:
       SPLITBRAIN_KEEP_SCRATCH: 1
@@ -40,14 +39,14 @@ jobs:
           fetch-depth: 0
       - uses: actions/setup-node@v6
         with:
-          node-version: ${{ matrix.node }}
+          node-version: 26
       - if: matrix.parts == 'slice'
         uses: mamba-org/setup-micromamba@v3
       - run: bash .ci/run ${{ matrix.parts }}
       - if: failure()
         uses: actions/upload-artifact@v6
         with:
-          name: runs-${{ matrix.node }}-${{ matrix.parts }}
+          name: runs-${{ matrix.parts }}
           path: |
             .splitbrain/runs
             /tmp/sb-tests-*/**/.splitbrain/runs/*/*.json*
@@ -60,7 +59,7 @@ jobs:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
         with:
-          node-version: 22
+          node-version: 26
       - run: npm ci --no-audit --no-fund
       - run: npm test -- unit slow-unit macos
   deep:
@@ -81,7 +80,7 @@ jobs:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
         with:
-          node-version: 24
+          node-version: 26
       - if: env.NEEDS_CONDA == 'true'
         uses: mamba-org/setup-micromamba@v3
       - if: env.NEEDS_CONDA == 'true'

@@ -14,7 +14,7 @@ jobs:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
         with:
-          node-version: 24
+          node-version: 26
       - run: npm ci --no-audit --no-fund
       - run: node bin/splitbrain.js page --out site/index.html
       - uses: actions/upload-pages-artifact@v5

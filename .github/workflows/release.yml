@@ -14,7 +14,7 @@ jobs:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
         with:
-          node-version: 24
+          node-version: 26
       - run: bash .ci/check-version "$GITHUB_REF_NAME"
       - run: npm ci --no-audit --no-fund && npm pack
       - uses: actions/upload-artifact@v6
@@ -31,12 +31,11 @@ jobs:
       fail-fast: false
       matrix:
         os: [ubuntu-latest, macos-latest]
-        node: [20, 22, 24, 26]
     steps:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
         with:
-          node-version: ${{ matrix.node }}
+          node-version: 26
       - run: npm ci --no-audit --no-fund
       - uses: actions/download-artifact@v7
         with:

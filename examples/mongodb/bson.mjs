@@ -28,7 +28,7 @@ function encodeValue(value) {
 
 export function decode(bytes) {
   const document = {}
-  for (let at = 4; bytes[at] !== 0; ) {
+  for (let at = 4; bytes[at] !== 0;) {
     const nameEnd = bytes.indexOf(0, at + 1)
     const [value, size] = decodeValue(bytes[at], bytes.subarray(nameEnd + 1))
     document[bytes.toString('utf8', at + 1, nameEnd)] = value

@@ -18,7 +18,7 @@ async function perform({ f, key, value, address, timeout_ms }) {
     return { type: 'ok' }
   }
   const parts = []
-  for (let seq = 1; ; ) {
+  for (let seq = 1; ;) {
     const { error, message } = await ask('$JS.API.STREAM.MSG.GET.lab', JSON.stringify({ seq, next_by_subj: subject }))
     if (error?.err_code === NO_MESSAGE) return { type: 'ok', value: parts.length === 0 ? null : parts.join('') }
     if (error) throw new Error(error.description)

@@ -3,8 +3,7 @@ import { type Definition, type HistoryEntry, protocol, type World } from 'splitb
 
 /** The messages between the client and the nodes. `id` names the operation, and `key` the decree. */
 export type ClientMessage =
-  | { type: 'propose'; id: string; key: string; value: string }
-  | { type: 'answer'; id: string; key: string; value: string }
+  { type: 'propose'; id: string; key: string; value: string } | { type: 'answer'; id: string; key: string; value: string }
 
 export type Proposal = { ballot: number; value: string }
 

@@ -3,11 +3,7 @@ import { applyOp, type Me, type Op, protocol } from 'splitbrain/protocol'
 import { type ClientMessage, rulesOf } from './rules.ts'
 
 type Message =
-  | ClientMessage
-  | { type: 'copy'; at: number; ops: Op[] }
-  | { type: 'have'; length: number }
-  | { type: 'claim' }
-  | { type: 'granted' }
+  ClientMessage | { type: 'copy'; at: number; ops: Op[] } | { type: 'have'; length: number } | { type: 'claim' } | { type: 'granted' }
 
 const p = protocol<Message>()
 

@@ -48,7 +48,7 @@ export class LabThread {
 
   private constructor() {
     this.#worker.on('message', (message: FromLabThread) => this.#onMessage(message))
-    this.#worker.on('error', (error) => this.#fail(error))
+    this.#worker.on('error', (error: Error) => this.#fail(error))
     this.#worker.on('exit', (code) => this.#fail(new Error(`its worker thread exited with code ${code}`)))
     // The program has nothing left to do, so its unclosed labs are closed in the ordinary way, which completes their run folders.
     process.on('beforeExit', () => {

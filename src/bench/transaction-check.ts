@@ -41,7 +41,7 @@ async function measure(folder: string, args: readonly string[]): Promise<{ reado
   writeFileSync(peaks, '')
   const env = { ...process.env, NODE_OPTIONS: `${process.env.NODE_OPTIONS ?? ''} --require ${JSON.stringify(preload)}` }
   const startedMs = performance.now()
-  const { exitCode, cause } = await start([process.execPath, ...args], { cwd: folder, stdio: ['ignore', 'ignore', 'inherit'], env })
+  const { exitCode, cause } = await start([process.execPath, ...args], { cwd: folder, stdio: ['ignore', 'ignore', 'inherit'], env }).result
   const seconds = (performance.now() - startedMs) / 1000
   if (exitCode !== 0) throw new Error(`the measured command exited with code ${exitCode}`, { cause })
   const peakKb = readFileSync(peaks, 'utf8')
@@ -66,7 +66,7 @@ function writeHistory(file: string, transactions: number): void {
   const pending = new Map<number, ReturnType<typeof createStep>[]>()
   const lines: string[] = []
   writeFileSync(file, '')
-  for (let begun = 0, time = 0; begun < transactions || pending.size > 0; ) {
+  for (let begun = 0, time = 0; begun < transactions || pending.size > 0;) {
     const client = random.between(0, CLIENTS - 1)
     const isInvoke = !pending.has(client)
     if (isInvoke && begun === transactions) continue

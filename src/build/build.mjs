@@ -36,16 +36,19 @@ const mendBlessed = {
 }
 
 /**
- * Leaves out markdown-it's tables of HTML entities (`&auml;`). Decoding them would delay every
- * command that reads a lab, so entities stay text.
+ * Stand-ins for the dependencies of markdown-it that would delay every command that reads a lab. HTML entities (`&auml;`) stay text, and
+ * addresses are neither detected nor normalised.
  */
-const withoutEntities = {
-  name: 'without-entities',
+const MARKDOWN_STAND_INS = {
+  entities: 'export const decodeHTMLStrict = String',
+  'linkify-it': 'export class LinkifyIt {}',
+  'punycode.js': 'export default {}',
+}
+const lighterMarkdown = {
+  name: 'lighter-markdown',
   setup({ onLoad, onResolve }) {
-    onResolve({ filter: /^entities$/ }, ({ path }) => ({ path, namespace: 'without-entities' }))
-    onLoad({ filter: /.*/, namespace: 'without-entities' }, () => ({
-      contents: 'export const decodeHTML = String, decodeHTMLStrict = String',
-    }))
+    onResolve({ filter: /^(entities|linkify-it|punycode\.js)$/ }, ({ path }) => ({ path, namespace: 'lighter-markdown' }))
+    onLoad({ filter: /.*/, namespace: 'lighter-markdown' }, ({ path }) => ({ contents: MARKDOWN_STAND_INS[path] }))
   },
 }
 
@@ -53,7 +56,7 @@ const common = {
   absWorkingDir: process.cwd(),
   bundle: true,
   platform: 'node',
-  target: 'node20',
+  target: 'node26',
   format: 'esm',
   // Our identifiers are not minified, to keep stack traces readable. Minifying with `keepNames` would slow down every closure creation,
   // by a third of a node's CPU time in total.
@@ -63,7 +66,7 @@ const common = {
   metafile: true,
   legalComments: 'none',
   jsx: 'automatic',
-  plugins: [embedScripts, mendInk, withoutEntities],
+  plugins: [embedScripts, mendInk, lighterMarkdown],
   define: { 'process.env.NODE_ENV': '"production"' },
   logLevel: 'warning',
 }

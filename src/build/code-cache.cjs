@@ -33,7 +33,7 @@ function findCacheFolder(buildFolder) {
     const folder = userCacheFolder(buildFolder)
     return isPrivate(folder) ? folder : null
   } catch {
-    // The folder is missing, or this is Node 22.0 or 22.1, which have no `crc32`.
+    // The folder is missing.
     return null
   }
 }

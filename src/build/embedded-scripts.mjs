@@ -26,7 +26,7 @@ export async function scriptModule(path) {
     plugins: [keepRequireCalls],
     platform: 'neutral',
     mainFields: ['module', 'main'],
-    target: 'node20',
+    target: 'node26',
     // Any further minifying would change the names of functions, and a timer is named after its callback.
     minifyWhitespace: true,
     legalComments: 'none',

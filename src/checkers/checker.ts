@@ -20,8 +20,7 @@ export type Verdict = VerdictDetails & Outcome
 
 /** There is no `valid` without evidence. Only the stored results of earlier versions lack it. */
 export type Outcome =
-  | { readonly verdict: 'valid'; readonly evidence: Evidence }
-  | { readonly verdict: 'invalid' | 'unknown'; readonly evidence?: Evidence }
+  { readonly verdict: 'valid'; readonly evidence: Evidence } | { readonly verdict: 'invalid' | 'unknown'; readonly evidence?: Evidence }
 
 export interface VerdictDetails {
   /** One sentence: the violation, the reason for `unknown`, or what was checked. */

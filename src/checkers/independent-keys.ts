@@ -1,7 +1,6 @@
 /** Applies a single-object checker to each key of a history separately, like Jepsen's `independent/checker`. */
 
 import type { HistoryEvent } from '../history/event-types.ts'
-import { groupBy } from '../util/group-by.ts'
 import { plural } from '../util/plural.ts'
 import type { Checker, Verdict } from './checker.ts'
 import { joinEvidence } from './evidence.ts'
@@ -26,7 +25,7 @@ export function perKey(checker: Checker, isUnused: (events: readonly HistoryEven
     ...checker,
     check(history, limits, ...rest) {
       if (!history.some(({ f, key }) => key !== null && SINGLE_OBJECT_OPERATIONS.has(f))) return checker.check(history, limits, ...rest)
-      const keys = [...groupBy(history.keys(), (at) => history[at]?.key ?? '')]
+      const keys = [...Map.groupBy(history.keys(), (at) => history[at]?.key ?? '')]
       return mergeVerdicts(
         keys.map(([key, positions]) => {
           const verdict = checkSubhistory(checker, history, positions, limits, ...rest)
@@ -68,7 +67,7 @@ function nameOf(key: string): string {
 
 /** Returns the keys of the first caveat, and then the other caveats with their keys: ` (a, b); second caveat (c)`. */
 function describeCaveatsAfterFirst(verdicts: readonly KeyVerdict[]): string {
-  const groups = [...groupBy(verdicts, ([, { notRuledOut }]) => notRuledOut)]
+  const groups = [...Map.groupBy(verdicts, ([, { notRuledOut }]) => notRuledOut)]
   const clauses = groups
     .slice(0, MAX_CAVEATS)
     .map(([clause, same], at) => `${at === 0 ? '' : clause} (${formatElementList(same.map(([key]) => nameOf(key)))})`)

@@ -7,7 +7,6 @@ import { modeStoreOf, modeStores } from '../models/mode-stores.ts'
 import { operationsOf, storeOf } from '../models/operations.ts'
 import { TRANSACTION_CONTROLS, WHOLE_TRANSACTIONS } from '../models/transactions.ts'
 import { WATCH } from '../models/watches.ts'
-import { groupBy } from '../util/group-by.ts'
 import type { CheckedStore, Checker, CheckSpec, Verdict } from './checker.ts'
 import { dataOperations, formatElementList } from './operation-helpers.ts'
 import { countKinds, nothingJudged, withLeftOut } from './scope.ts'
@@ -92,7 +91,7 @@ function describeUnansweredFinalReads(history: readonly HistoryEvent[]): readonl
   let unanswered = 0
   for (const event of history) if (isFinalRead(event)) unanswered += event.type === 'invoke' ? 1 : event.type === 'ok' ? -1 : 0
   if (unanswered === 0) return []
-  const byKey = groupBy(dataOperations(history).operations, ({ key }) => key ?? '')
+  const byKey = Map.groupBy(dataOperations(history).operations, ({ key }) => key ?? '')
   const keys = [...byKey].flatMap(([key, operations]) => (lacksFinalRead(operations) ? [key] : []))
   return keys.length === 0 ? [] : [`the last read of ${formatElementList(keys)} was not answered`]
 }

@@ -1,5 +1,6 @@
 /** Disk faults applied to a node's files from outside: power failure, bit flip and wipe. */
 import { existsSync, readdirSync, readFileSync, readSync, rmSync, writeSync } from 'node:fs'
+import { crc32 } from 'node:zlib'
 import { assert } from '../protocol/assert.ts'
 import type { EndpointId, Stream } from '../protocol/machine.ts'
 import { STREAMS } from '../protocol/machine.ts'
@@ -10,7 +11,6 @@ import { listSegmentFiles, markPath, type SegmentFile, truncateSegments } from '
 import { messageOf } from '../util/error-message.ts'
 import { EnvironmentFailure } from '../util/io/environment-errors.ts'
 import { makeFolder } from '../util/io/make-folder.ts'
-import { crc32 } from '../util/io/native-crc32.ts'
 import { withOpenFile } from '../util/io/with-open-file.ts'
 
 /** The layout of one stream of the write-ahead log. All fields are byte offsets in the stream. */

@@ -1,7 +1,6 @@
 /** Computes the sides of a network partition: the connected components of servers with two-way links. Process state is ignored. */
 import { isHelper, isNode, isService } from '../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../protocol/machine.ts'
-import { groupBy } from '../util/group-by.ts'
 import type { ImpairedLink } from './event-types.ts'
 
 export interface NetworkSide {
@@ -108,7 +107,7 @@ function componentsOf(ids: readonly EndpointId[], linked: LinkTest): readonly (r
 }
 
 function topologyOf(ids: readonly EndpointId[], linked: LinkTest): Pick<NetworkSide, 'groups' | 'shape' | 'apart'> {
-  const byNeighbours = groupBy(ids, (id) => ids.filter((other) => linked(id, other)).join())
+  const byNeighbours = Map.groupBy(ids, (id) => ids.filter((other) => linked(id, other)).join())
   const groups = [...byNeighbours.values()]
   const reaches = (a: readonly EndpointId[], b: readonly EndpointId[]): boolean => linked(a[0] ?? '', b[0] ?? '')
   const neighbours = (group: readonly EndpointId[]) => groups.filter((other) => other !== group && reaches(group, other))

@@ -3,7 +3,6 @@
 import { isClient } from '../protocol/endpoint-ids.ts'
 import { MS, SECOND } from '../protocol/time.ts'
 import { formatNamedMessage, formatValue } from '../user-protocol/step-text.ts'
-import { groupBy } from '../util/group-by.ts'
 import { chopToWidth, printable, wrapWords } from '../util/text-width.ts'
 import { headedParts } from './step-parts.ts'
 import type { ElapsedTime, MessageName, StateChange, Step, StepMessage } from './step-types.ts'
@@ -62,7 +61,7 @@ function formatGap(previous: Step | undefined, { atUs, kind, elapsed }: Step): s
  */
 function findRepeatedRetries(steps: readonly Step[], options: StepTextOptions): Map<Step, number> {
   const retries = steps.slice(0, -1).filter((step) => repeatingProcess(step) !== undefined)
-  const alike = groupBy(retries, (step) =>
+  const alike = Map.groupBy(retries, (step) =>
     JSON.stringify([step.text, step.message?.body, step.sent.map(({ body }) => body), stepDetails(step, options)]),
   )
   return new Map([...alike.values()].flatMap(([first, ...later]) => later.map((step) => [step, first?.number ?? 0] as const)))
@@ -81,7 +80,7 @@ function formatRetries(group: readonly Step[], originals: ReadonlyMap<Step, numb
   const processes = [...new Set(group.flatMap((step) => repeatingProcess(step) ?? []))]
   const spanUs = (group.at(-1)?.atUs ?? 0) - (previous?.atUs ?? 0)
   const span = spanUs < LONG_GAP_US ? '' : `, over ${Math.round(spanUs / SECOND)} s`
-  const repeats = [...groupBy(group, (step) => originals.get(step))].map(
+  const repeats = [...Map.groupBy(group, (step) => originals.get(step))].map(
     ([number, { length }]) => `step ${number} (${length === 1 ? 'once' : `${length} times`})`,
   )
   return hang(
@@ -142,8 +141,8 @@ export function stepDetails(step: Step, options: StepTextOptions = {}): string[]
 
 function formatSends(sent: readonly StepMessage[], kind: Step['kind'], arrives: (message: MessageName) => boolean): string[] {
   // A sync runs no handler that a held message could be mistaken to come from.
-  return [...groupBy(sent, ({ heldSince }) => (kind === 'sync' ? undefined : heldSince))].flatMap(([heldSince, messages]) =>
-    [...groupBy(messages, formatNamedMessage)].map(([message, copies]) => {
+  return [...Map.groupBy(sent, ({ heldSince }) => (kind === 'sync' ? undefined : heldSince))].flatMap(([heldSince, messages]) =>
+    [...Map.groupBy(messages, formatNamedMessage)].map(([message, copies]) => {
       const receivers = copies.map((copy) => (arrives(copy) ? copy.to : `(${copy.to})`)).join(' ')
       if (heldSince === undefined) return `sends ${message} to ${receivers}`
       return `has synced, so ${message} from ${heldSince === 0 ? 'its start' : `step ${heldSince}`} leaves for ${receivers}`

@@ -14,9 +14,7 @@ export interface LoadReach {
 
 /** Writes that may be missing from the history. */
 export type UnwrittenWrites =
-  | { readonly kind: 'request'; readonly invoke: HistoryEvent }
-  | ({ readonly kind: 'load' } & LoadReach)
-  | { readonly kind: 'anything' }
+  { readonly kind: 'request'; readonly invoke: HistoryEvent } | ({ readonly kind: 'load' } & LoadReach) | { readonly kind: 'anything' }
 
 /** The first line. Every write is in the first `bytes` bytes of the history, or a later line describes it. */
 export interface TailStart {

@@ -3,8 +3,7 @@ import type { Random } from '../protocol/random.ts'
 
 /** One step of a transaction. Whether a write appends to a list or sets a register is up to the caller. */
 export type TransactionStep =
-  | { readonly kind: 'read'; readonly key: number }
-  | { readonly kind: 'write'; readonly key: number; readonly value: number }
+  { readonly kind: 'read'; readonly key: number } | { readonly kind: 'write'; readonly key: number; readonly value: number }
 
 export interface TransactionShape {
   /** The number of keys in use at any time. */

@@ -1,7 +1,6 @@
 /** Describes a set of directed links as few pairs of endpoint groups, for commands such as `cut` and `heal`. */
 import { compareIds } from '../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../protocol/machine.ts'
-import { groupBy } from '../util/group-by.ts'
 
 export interface DirectedLink {
   readonly from: EndpointId
@@ -23,9 +22,9 @@ export function groupLinks(links: readonly DirectedLink[]): LinkGroup[] {
 
 /** Senders with the same receivers share a group. The group that covers most links comes first. */
 function cover(links: readonly DirectedLink[], separator: LinkGroup['separator']): LinkGroup[] {
-  const bySender = groupBy(links, ({ from }) => from)
+  const bySender = Map.groupBy(links, ({ from }) => from)
   const receiversOf = (id: EndpointId): EndpointId[] => (bySender.get(id) ?? []).map(({ to }) => to).sort(compareIds)
-  const [best] = [...groupBy([...bySender.keys()].sort(compareIds), (id) => receiversOf(id).join()).values()]
+  const [best] = [...Map.groupBy([...bySender.keys()].sort(compareIds), (id) => receiversOf(id).join()).values()]
     .map((left) => ({ left, right: receiversOf(left[0] ?? '') }))
     .sort((p, q) => q.left.length * q.right.length - p.left.length * p.right.length)
   if (best === undefined) return []

@@ -1,5 +1,4 @@
 /** Turns tasks and shards into panels. The modes' pictures use them, and so does the renderer for a run that recorded no picture. */
-import { groupBy } from '../util/group-by.ts'
 import { plural } from '../util/plural.ts'
 import type { JobProgress, ShardLayout, TaskProgress } from './display-types.ts'
 import type { PictureItem, PicturePanel } from './public/types.ts'
@@ -9,7 +8,7 @@ const TASK_STYLES = { waits: 'dim', runs: 'strong', done: 'good', lost: 'bad' } 
 
 /** Has a row for each kind of task. */
 export function taskPanel({ about, tasks }: JobProgress): PicturePanel {
-  const kinds = groupBy(tasks, ({ name }) => name.split(' ')[0] ?? '')
+  const kinds = Map.groupBy(tasks, ({ name }) => name.split(' ')[0] ?? '')
   return { title: about, rows: [...kinds].map(([label, ofKind]) => ({ label, items: limited(ofKind.map(taskItem)) })) }
 }
 
@@ -29,7 +28,7 @@ export function shardPanel(
   const destinations = new Map(moving)
   const rows = groups.map(({ name }, group) => {
     const shards = ids.flatMap((id, at) => (owners[at] === group ? [{ id, to: groups[destinations.get(at) ?? group]?.name ?? name }] : []))
-    const byDestination = [...groupBy(shards, ({ to }) => to)].sort(([a], [b]) => Number(a === name) - Number(b === name))
+    const byDestination = [...Map.groupBy(shards, ({ to }) => to)].sort(([a], [b]) => Number(a === name) - Number(b === name))
     const items = byDestination.flatMap(([to, some]) =>
       rangesOf(some.map(({ id }) => id)).map((text) =>
         to === name ? { text, colour: group + 4 } : { text: `${text} → ${to}`, tentative: true },

@@ -1,7 +1,6 @@
 /** Builds the table that compares the configurations of a lab: one row each, with its verdict, availability and latency. */
 
 import type { DueLatency } from '../events/load-shortfall-types.ts'
-import { groupBy } from '../util/group-by.ts'
 import { minSamplesFor } from '../util/percentile.ts'
 import { formatReportDuration } from './formats/reporter-phrases.ts'
 import { simulationNotes, titleWithSimulation } from './formats/simulation-phrases.ts'
@@ -19,7 +18,7 @@ const NOT_MEASURED = '–'
 export function comparisonTables(all: readonly SuiteResult[], layout: TableLayout): readonly Table[] {
   const suites = all.filter(({ configuration }) => configuration !== undefined).map(withHistoryVerdicts)
   const notes = notesOf(suites)
-  return [...groupBy(suites, ({ file }) => file)].map(([file, own]) => ({
+  return [...Map.groupBy(suites, ({ file }) => file)].map(([file, own]) => ({
     kind: 'comparison',
     title: titleWithSimulation(layout === 'text' ? file : (own[0]?.title ?? file), own),
     head: [...COLUMNS, ...(hasShortfall(own) ? [DUE_COLUMN] : []), 'served'],
@@ -55,7 +54,7 @@ function notesOf(suites: readonly SuiteResult[]): readonly string[] {
 function rowsOf(suites: readonly SuiteResult[]): readonly (readonly string[])[] {
   const verdicts = suites.flatMap((suite) => [...verdictsOf(suite)])
   const checks = [...new Set(verdicts.filter(([name, verdict]) => name === 'linearizable' || verdict !== 'valid').map(([name]) => name))]
-  return [...groupBy(suites, runName)].map(([name, rounds]) => [
+  return [...Map.groupBy(suites, runName)].map(([name, rounds]) => [
     nameCell(name, rounds),
     resultCell(rounds),
     verdictCell(rounds, checks),

@@ -1,7 +1,6 @@
 /** Builds a run's verdict table: a row per lab and a column per mode. A lab that ran in several modes also gets a row per checker. */
 
 import { exit } from '../util/exit-code-table.ts'
-import { groupBy } from '../util/group-by.ts'
 import { plural } from '../util/plural.ts'
 import { combineExitCodes, exitCodeLabel, exitOfSuite, suiteLabel } from './exit-codes.ts'
 import { titleWithSimulation } from './formats/simulation-phrases.ts'
@@ -49,7 +48,7 @@ export function verdictTables(suites: readonly SuiteResult[], layout: TableLayou
       return { kind: 'verdict', title: titleWithSimulation(title, ofLab), head: ['check', ...own], rows, notes: [] }
     })
   const single = labs.filter(({ verdicts }) => verdicts.length === 0)
-  const bySetOfModes = groupBy(compared, ({ result }) => JSON.stringify(Object.keys(result).sort()))
+  const bySetOfModes = Map.groupBy(compared, ({ result }) => JSON.stringify(Object.keys(result).sort()))
   const grids = [...bySetOfModes.values()].map((group) => modeGrid('verdict', group))
   return single.length === 0 ? grids : [resultList(single), ...grids]
 }

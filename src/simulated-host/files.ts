@@ -173,7 +173,7 @@ export class Files {
   async *#streamFile(path: unknown, { start = 0, end = Number.POSITIVE_INFINITY }: StreamOptions = {}): AsyncGenerator<Uint8Array> {
     const fd = await this.#later(() => this.#open([path, 'r']))
     try {
-      for (let at = start; at <= end; ) {
+      for (let at = start; at <= end;) {
         const chunk = this.#platform.buffer(Math.min(STREAM_CHUNK_BYTES, end + 1 - at))
         const count = this.#call('read', [fd, chunk, 0, chunk.length, at]) as number
         if (count === 0) return

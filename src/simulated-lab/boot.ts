@@ -39,7 +39,7 @@ export interface BootOptions {
 const WATCHDOG = 'splitbrain-watchdog'
 
 const platform: Platform = {
-  Emitter: EventEmitter as Platform['Emitter'],
+  Emitter: EventEmitter as unknown as Platform['Emitter'],
   buffer: (content) => (typeof content === 'number' ? Buffer.alloc(content) : Buffer.from(content)),
   fs,
   nextTask: setImmediate,

@@ -23,8 +23,9 @@ const EXECA_CHUNK = './chunk-execa.cjs'
 /** Returns undefined for a chunk that runs as it is. */
 export function moduleOn(computer: Computer, path: string): unknown {
   if (path === EXECA_CHUNK) {
-    const execa = (program: string, args: readonly string[], { stdio }: Members): unknown =>
-      computer.processes.spawn([program, ...args], stdio)
+    const execa = (program: string, args: readonly string[], { stdio }: Members): unknown => ({
+      nodeChildProcess: computer.processes.spawn([program, ...args], stdio),
+    })
     return { execa }
   }
   if (path.startsWith('./')) return undefined

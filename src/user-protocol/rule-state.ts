@@ -3,7 +3,6 @@ import type { RuleStateRow } from '../protocol/display-types.ts'
 import type { EndpointId } from '../protocol/machine.ts'
 import type { RuleWitness } from '../protocol/rule-witness.ts'
 import { childPath } from '../util/field-path.ts'
-import { groupBy } from '../util/group-by.ts'
 import { isBytes } from '../util/io/bytes.ts'
 import { formatValue } from './step-text.ts'
 
@@ -25,7 +24,7 @@ export function ruleStateOf(
   // An id has a digit, unlike the field of a record.
   const named = fields.filter(({ name }) => words.has(name) && /\d/.test(name))
   const read = withoutOtherEntries(fields, named).filter(({ path }) => path !== 'id')
-  const lastRead = [...groupBy(read, ({ process }) => process).values()].flatMap((own) => own.slice(-MAX_FIELDS_OF_PROCESS))
+  const lastRead = [...Map.groupBy(read, ({ process }) => process).values()].flatMap((own) => own.slice(-MAX_FIELDS_OF_PROCESS))
   // Numbers and process ids are left out of this search, since unrelated lists and tables have such keys too.
   const ids = new Set(named.map(({ name }) => name).filter((name) => !/^[a-z]?\d+$/.test(name)))
   const related =

@@ -3,7 +3,6 @@
 import type { EmittedEvent, Id, Message, Op, Result } from '../protocol/public/types.ts'
 import { INVOKE_VERB, timerCause } from '../protocol/step-phrases.ts'
 import type { Json } from '../util/exact-json.ts'
-import { groupBy } from '../util/group-by.ts'
 import { describeBytes, isBytes } from '../util/io/bytes.ts'
 import { isObject } from '../util/schema.ts'
 import { ellipsize } from '../util/text-width.ts'
@@ -42,7 +41,7 @@ export function visibleState({ durable, memory }: ProcessState): Json {
 
 /** Returns a line for each event, for each distinct message, and for the operation that ended. */
 export function formatOutput({ events, sends, ended }: StepOutput): string[] {
-  const byText = groupBy(sends, ({ message }) => formatMessage(message))
+  const byText = Map.groupBy(sends, ({ message }) => formatMessage(message))
   return [
     ...events.map(({ type, from: _, ...fields }) => `emits ${type} ${formatValue(fields)}`),
     ...[...byText].map(([text, group]) => `sends ${text} to ${group.map(({ to }) => to).join(' ')}`),

@@ -1,4 +1,4 @@
-/** A promise with its `resolve` and `reject` functions. Node 20 lacks `Promise.withResolvers`. */
+/** A promise with its `resolve` and `reject` functions, which may be rejected before anyone awaits it. */
 export interface Deferred<T> {
   readonly promise: Promise<T>
   resolve(value: T): void
@@ -6,13 +6,8 @@ export interface Deferred<T> {
 }
 
 export function deferred<T>(): Deferred<T> {
-  let resolve: (value: T) => void = () => {}
-  let reject: (error: Error) => void = () => {}
-  const promise = new Promise<T>((onResolve, onReject) => {
-    resolve = onResolve
-    reject = onReject
-  })
+  const resolvers = Promise.withResolvers<T>()
   // Prevent an unhandled rejection if the promise is never awaited. Callers that await it still get the error.
-  promise.catch(() => {})
-  return { promise, resolve, reject }
+  resolvers.promise.catch(() => {})
+  return resolvers
 }

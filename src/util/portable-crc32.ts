@@ -1,4 +1,4 @@
-/** Table-driven CRC-32 (IEEE 802.3), for runtimes without a native one. About ten times slower than native. */
+/** Table-driven CRC-32 (IEEE 802.3), for pure modules and browsers. About ten times slower than native. */
 const REVERSED_POLYNOMIAL = 0xedb88320
 
 const TABLE = Uint32Array.from({ length: 256 }, (_, byte) => {

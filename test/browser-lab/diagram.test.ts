@@ -1,6 +1,6 @@
 /** Tests what the page's space-time diagram makes of a run's events. */
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { causalPastOf, timestampsOf } from '../../src/browser-lab/diagram/causality.ts'
 import { columnsOf } from '../../src/browser-lab/diagram/columns.ts'
@@ -55,8 +55,8 @@ describe('the clocks', () => {
     expect(stamps.at(-1)[1].vector).toEqual([2, 4, 2, 0])
   })
 
-  it('agree with the causal past: a vector is smaller exactly for a cause, and a Lamport time at least then', () => {
-    fc.assert(
+  it('agree with the causal past: a vector is smaller exactly for a cause, and a Lamport time at least then', async () => {
+    await fc.assert(
       fc.property(randomLog, (log) => {
         const run = drawnRunOf(log, ALL, true)
         const stamps = timestampsOf(run, PROCESSES)
@@ -138,8 +138,8 @@ describe('the drawn steps', () => {
     expect([run.steps.length, run.messages.length, run.lacksEarlierSteps]).toEqual([MAX_STEPS, MAX_STEPS, true])
   })
 
-  it('get rows in which every arrow and every line points down, also on a phone', () => {
-    fc.assert(
+  it('get rows in which every arrow and every line points down, also on a phone', async () => {
+    await fc.assert(
       fc.property(randomLog, fc.boolean(), (log, hasClocks) => {
         const run = drawnRunOf(log, ALL, hasClocks)
         const placed = placeSteps(run, { processes: PROCESSES, width: 360, fontPx: 12 }, () => (hasClocks ? '[1,2,3,4]' : undefined))

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { cardOf, isLine, linkOf, namesPictureAlone, parseLink, withView } from '../../src/browser-lab/run/link.ts'
 import { LIMITS, LINE_INPUTS, NUMBER_INPUTS, PLAIN_INPUTS, Refused, TICK_MS } from '../../src/browser-lab/run/recording.ts'
@@ -32,11 +32,11 @@ const recording = fc
   })
 
 describe('a link', () => {
-  it('gives back its recording, after a browser has parsed it as a URL', () => {
+  it('gives back its recording, after a browser has parsed it as a URL', async () => {
     const property = fc.property(recording, (original) => {
       expect(parseLink(new URL(`file:///page.html#${linkOf(original)}`).hash.slice(1))).toEqual(original)
     })
-    fc.assert(property)
+    await fc.assert(property)
   })
 
   it('is refused if it was cut anywhere after its setup', () => {
@@ -44,7 +44,7 @@ describe('a link', () => {
     for (let length = 'mode=raft&d'.length; length < link.length; length++) expect(() => parseLink(link.slice(0, length))).toThrow(Refused)
   })
 
-  it('is a recording or is refused, whatever its text', () => {
+  it('is a recording or is refused, whatever its text', async () => {
     const piece = fc.constantFrom(
       'mode=raft',
       'lesson=',
@@ -69,7 +69,7 @@ describe('a link', () => {
         expect(error).toBeInstanceOf(Refused)
       }
     })
-    fc.assert(property, { numRuns: 1_000 })
+    await fc.assert(property, { numRuns: 1_000 })
   })
 
   it('may name only a mode or a lesson', () => {
@@ -84,13 +84,13 @@ describe('a link', () => {
     for (const card of ['0', '-1', 'five', '', '1&card=2']) expect(() => cardOf(`lesson=a&card=${card}`), card).toThrow(Refused)
   })
 
-  it('may name settings and the view, in any order', () => {
+  it('may name settings and the view, in any order', async () => {
     const property = fc.property(fc.shuffledSubarray(['mode=dynamo', 'nodes=3', 'r=1', 'view=picture'], { minLength: 4 }), (fields) => {
       const link = fields.join('&')
       expect(parseLink(link)).toEqual({ setup: { mode: 'dynamo', settings: { nodes: '3', r: '1' } }, inputs: [], untilMs: 0 })
       expect([link, withView(link, false)].map(namesPictureAlone)).toEqual([true, false])
     })
-    fc.assert(property)
+    await fc.assert(property)
   })
 
   it('does not become a handwritten one if it is cut within its settings', () => {

@@ -2,7 +2,7 @@
 import * as realFs from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { createMemoryFiles } from '../../src/browser-lab/runtime/memory-files.ts'
 import { repetitions } from '../depth.ts'
@@ -62,13 +62,13 @@ function perform(fs, root: string, calls): unknown[] {
 }
 
 // macOS writes at the given position even in append mode.
-it.runIf(process.platform === 'linux')('gives the results and the errors of node:fs', () => {
+it.runIf(process.platform === 'linux')('gives the results and the errors of node:fs', async () => {
   const property = fc.property(fc.array(call, { minLength: 10, maxLength: 60 }), (calls) => {
     const root = realFs.mkdtempSync(join(tmpdir(), 'splitbrain-files-'))
     expect(perform(createMemoryFiles('/').fs, '/', calls)).toEqual(perform(realFs, root, calls))
     realFs.rmSync(root, { recursive: true })
   })
-  fc.assert(property, { numRuns: repetitions(quickOr(40, 200), 3_000) })
+  await fc.assert(property, { numRuns: repetitions(quickOr(40, 200), 3_000) })
 })
 
 it('counts the memory of the files that still exist, and discards what nobody reads', () => {

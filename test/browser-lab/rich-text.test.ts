@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { passagesOf, type RichText, richBlocks, richInline, type TextContext } from '../../src/browser-lab/lesson/rich-text.ts'
 import { MAX_TERMS, type RichTerm } from '../../src/browser-lab/lesson/term-marker.ts'
@@ -45,13 +45,13 @@ it.each(['*', '[', '![', '> '])('gives a tree that can be posted for thousands o
   expect(JSON.stringify(structuredClone(richBlocks(`${mark.repeat(9_000)}middle${mark.repeat(9_000)}`, context)))).toContain('middle')
 })
 
-it('loses no word of any text in its passages', () => {
+it('loses no word of any text in its passages', async () => {
   const piece = fc.constantFrom('Z', ' leader ', '\n', '\n\n', '- ', '1. ', '> ', '# ', '*', '_', '[', ']', '    ', '\n~~~\n', '<b>', '\\')
   const count = (text: string): number => text.split('Z').length
   const keepsWords = fc.property(fc.string({ unit: piece, maxLength: 30 }), (text) => {
     expect(count(JSON.stringify(passagesOf(text).map((passage) => richBlocks(passage, context))))).toBe(count(text))
   })
-  fc.assert(keepsWords, { numRuns: 300 })
+  await fc.assert(keepsWords, { numRuns: 300 })
 })
 
 describe('glossary terms', () => {

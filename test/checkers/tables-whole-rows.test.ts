@@ -1,6 +1,6 @@
 /** Tests the `tables` checker on explicit histories, each with a final stored state that the test chooses. */
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { RowWriteHistory } from '../../src/models/tables/row-write-history.ts'
 import type { RecordedOperation } from '../../src/protocol/mode-specific-store.ts'
@@ -95,14 +95,14 @@ function canEndAs(now: ReadonlyMap<string, string>, left: readonly Update[], wan
   })
 }
 
-test('the greedy search for an order agrees with exhaustive search', () => {
+test('the greedy search for an order agrees with exhaustive search', async () => {
   const value = fc.constantFrom('0', '1')
   const columns = { a: value, b: value, c: value }
   const update = fc.record({ begin: fc.nat(6), length: fc.nat(3), isKnown: fc.boolean(), sets: fc.record(columns, { requiredKeys: [] }) })
   const told = (f: string, begin: number, end: number): RecordedOperation => {
     return { f, key: 't', client: 'c1', value: '', outcome: Number.isFinite(end) ? 'ok' : 'info', facts: undefined, begin, end }
   }
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(update, { maxLength: 5, size: 'max' }), fc.record(columns), (drawn, last) => {
       const first = new Map(['a', 'b', 'c'].map((column) => [column, '0']))
       const updates = drawn.map(({ begin, length, isKnown, sets }): Update => {

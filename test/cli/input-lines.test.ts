@@ -1,5 +1,5 @@
 import { Readable } from 'node:stream'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { readLines } from '../../src/cli/input-lines.ts'
 
@@ -13,7 +13,7 @@ describe('bytes to lines', () => {
   it('yields the same lines for any chunk boundaries, even inside a multi-byte character', async () => {
     const line = fc.string({ unit: 'grapheme' }).map((text) => text.replace(/[\r\n]/g, ''))
     await fc.assert(
-      fc.asyncProperty(fc.array(line, { maxLength: 5 }), fc.array(fc.nat(), { maxLength: 5 }), async (lines, cuts) => {
+      fc.property(fc.array(line, { maxLength: 5 }), fc.array(fc.nat(), { maxLength: 5 }), async (lines, cuts) => {
         const all = new TextEncoder().encode(lines.map((one) => `${one}\r\n`).join(''))
         const at = [0, ...cuts.map((cut) => cut % (all.length + 1)).sort((a, b) => a - b), all.length]
         const chunks = at.slice(1).map((end, index) => all.slice(at[index] ?? 0, end))

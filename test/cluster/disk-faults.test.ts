@@ -1,11 +1,11 @@
 import { appendFileSync, mkdirSync, readFileSync, truncateSync, writeFileSync } from 'node:fs'
+import { crc32 } from 'node:zlib'
 import { describe, expect, test } from 'vitest'
 import { cutPower, flipBit, NothingSynced, survivingLength } from '../../src/cluster/disk-faults.ts'
 import { seededRandom } from '../../src/protocol/random.ts'
 import { encodeBatch, encodeSyncMark } from '../../src/runtime/node/wal/format.ts'
 import { DamagedStream, recoverStream } from '../../src/runtime/node/wal/recovery.ts'
 import { listSegmentFiles, markPath, segmentPath } from '../../src/runtime/process/disk/segment-files.ts'
-import { crc32 } from '../../src/util/io/native-crc32.ts'
 import { scratchDir } from './stub-cluster.ts'
 
 const SEEDS = Array.from({ length: 200 }, (_, i) => i)

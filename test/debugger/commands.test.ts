@@ -1,6 +1,6 @@
 /** Tests the debugger's commands on a fresh Raft cluster, and its screen on an emulated terminal. */
 import { setTimeout as pause } from 'node:timers/promises'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { completeCommand, runCommand } from '../../src/debugger/commands.ts'
 import { type OpenedSession, openSession } from '../../src/debugger/opening.ts'
@@ -116,7 +116,7 @@ describe('a wrong command', () => {
     const names = completeCommand(session, '', 0).candidates.filter((name) => !['save', 'until', 'recover'].includes(name))
     const word = fc.constantFrom('n1', 'c1', '0', '3', '#2', '-1', 'all', 'change', 'n1.log', '"', '__proto__', 'deliver', '\x1b', '')
     const line = fc.tuple(fc.constantFrom(...names), word, word).map((words) => words.join(' '))
-    for (const text of fc.sample(line, { numRuns: quickOr(30, 150) }))
+    for (const text of await fc.sample(line, { numRuns: quickOr(30, 150) }))
       await run(session, text).catch((error) => expect(error, text).toBeInstanceOf(UsageError))
   })
 })

@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { credentialsOfRun } from '../../src/drivers/run-credentials.ts'
 
@@ -49,9 +49,9 @@ it.each([
   expect(maskWith({ '.env': content })(`got ${secret}.`)).toBe('got SECRET.')
 })
 
-it('passes over a folder, a binary file and any text', () => {
+it('passes over a folder, a binary file and any text', async () => {
   const text = fc.string({ unit: fc.constantFrom(...'a=#"\'`\n\r \\', 'export ') })
-  fc.assert(
+  await fc.assert(
     fc.property(text, (content) => {
       const files = { '.env/bin/python': '', '.env.gz': Buffer.from([0x1f, 0x8b, 8, 0]), '.env.ci': content, '.env.local': `A=${SECRET}` }
       expect(maskWith(files)(SECRET)).toBe('SECRET')

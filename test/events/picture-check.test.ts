@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { checkedPicture, isCheckedPicture, PICTURE_LIMITS } from '../../src/events/picture-check.ts'
 import { VIEW_STYLES } from '../../src/protocol/display-types.ts'
@@ -55,7 +55,7 @@ const validPicture = fields(
   },
 )
 
-it('keeps the nodes and panels of a valid picture, and can read it back from a file', () => {
+it('keeps the nodes and panels of a valid picture, and can read it back from a file', async () => {
   const reached = new Set()
   const property = fc.property(validPicture, (drawn) => {
     const checked = checkedPicture(() => drawn)
@@ -68,13 +68,13 @@ it('keeps the nodes and panels of a valid picture, and can read it back from a f
     if (panels.some(({ rows }) => rows?.length > 0)) reached.add('rows')
     if (panels.some(({ tree }) => tree?.length > 0)) reached.add('tree')
   })
-  fc.assert(property, { numRuns: quickOr(50, 300) })
+  await fc.assert(property, { numRuns: quickOr(50, 300) })
   expect(reached).toEqual(new Set(['holds', 'rows', 'tree']))
 })
 
-it('turns any other value into one that can be read back from a file, which is usually a mistake', () => {
+it('turns any other value into one that can be read back from a file, which is usually a mistake', async () => {
   const key = fc.constantFrom('caption', 'nodes', 'holds', 'text', 'panels', 'title', 'ring', 'n1', '__proto__')
   const property = fc.property(fc.anything({ key, maxKeys: 2 }), (value) => isReadBack(checkedPicture(() => value)))
-  fc.assert(property, { numRuns: 300 })
+  await fc.assert(property, { numRuns: 300 })
   expect(isCheckedPicture({ tiers: [{ name: 'a' }] })).toBe(false)
 })

@@ -1,6 +1,6 @@
 /** Tests the scene reducer: what each event changes, what it leaves unchanged, and that the scene's size stays bounded. */
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { HealthTimeline } from '../../src/cluster/health/health-timeline.ts'
 import { validateEvent } from '../../src/events/event-schema.ts'
@@ -127,9 +127,9 @@ describe('nodes', () => {
 })
 
 describe('health', () => {
-  test("the scene's timeline equals HealthTimeline's, however far a state change is backdated", () => {
+  test("the scene's timeline equals HealthTimeline's, however far a state change is backdated", async () => {
     const changes = fc.array(fc.tuple(fc.constantFrom('healthy', 'degraded', 'unhealthy'), fc.nat(3_000), fc.nat(5_000)), { maxLength: 40 })
-    fc.assert(
+    await fc.assert(
       fc.property(changes, (pushed) => {
         const healthTimeline = new HealthTimeline()
         healthTimeline.push('unhealthy', 5)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { EventColumns } from '../../src/history/event-columns.ts'
 import type { HistoryEvent } from '../../src/history/event-types.ts'
@@ -40,8 +40,8 @@ const event: fc.Arbitrary<HistoryEvent> = fc.record(
   { requiredKeys: ['process', 'type', 'f', 'key', 'value', 'time'], noNullPrototype: true },
 )
 
-test('each event round-trips, whichever optional fields it has', () => {
-  fc.assert(
+test('each event round-trips, whichever optional fields it has', async () => {
+  await fc.assert(
     fc.property(fc.array(event, { maxLength: 20 }), (events) => {
       const columns = columnsOf(events)
       expect([...columns]).toStrictEqual(events)

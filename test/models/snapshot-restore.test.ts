@@ -1,5 +1,5 @@
 /** Tests that a state machine restored from a snapshot answers all later commands as the original does. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { KvStore } from '../../src/models/kv-store.ts'
 import { LockStore } from '../../src/models/lock-store.ts'
@@ -57,7 +57,7 @@ describe.each([
     pauseMs: fc.nat(20),
   })
 
-  test('a restored copy answers like the original, regardless of its previous state', () => {
+  test('a restored copy answers like the original, regardless of its previous state', async () => {
     const property = fc.property(histories(step), ([foreign, covered, later]) => {
       let atMs = 0
       const change = ({ operation, pauseMs, ...rest }: (typeof later)[number]): StoreCommand => {
@@ -76,7 +76,7 @@ describe.each([
       expect(play(copy)).toEqual(answers)
       expect([...copy.snapshot()]).toEqual([...original.snapshot()])
     })
-    fc.assert(property, RUNS)
+    await fc.assert(property, RUNS)
   })
 })
 
@@ -118,7 +118,7 @@ describe('client sessions', () => {
     }
   }
 
-  test('a restored copy replays the same replies, and opens and expires the same sessions', () => {
+  test('a restored copy replays the same replies, and opens and expires the same sessions', async () => {
     const property = fc.property(histories(step), ([foreign, covered, later]) => {
       const [original, copy] = [new ReplicatedStore(MAX_SESSIONS, 'none'), new ReplicatedStore(MAX_SESSIONS, 'none')]
       const [toOriginal, toCopy] = [clientsOf(original), clientsOf(copy)]
@@ -130,6 +130,6 @@ describe('client sessions', () => {
       expect(entries.map(({ index, command }) => copy.apply(index, command))).toEqual(entries.map(({ applied }) => applied))
       expect([copy.timeMs, copy.sessionDigest, copy.sessionCount]).toEqual([original.timeMs, original.sessionDigest, original.sessionCount])
     })
-    fc.assert(property, { ...RUNS, numRuns: quickOr(40, 300) })
+    await fc.assert(property, { ...RUNS, numRuns: quickOr(40, 300) })
   })
 })

@@ -69,7 +69,7 @@ export async function bundle(root, { sources, tests, thread }) {
     absWorkingDir: root,
     bundle: true,
     platform: 'node',
-    target: 'node20',
+    target: 'node26',
     packages: 'external',
     alias: { 'splitbrain/protocol': './src/protocol/public/index.ts' },
     plugins: [embedScripts, testEnvironment(root)],

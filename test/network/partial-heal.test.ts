@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { NetworkPlan } from '../../src/network/fault-plan.ts'
 import { linksBetween } from '../../src/network/link-blocking-faults.ts'
@@ -33,7 +33,7 @@ const fault = fc.oneof(
   fc.tuple(twoSides(IDS, 2), fc.constantFrom('|', '->')).map(([[a, b], sign]) => `cut ${a.join(' ')} ${sign} ${b.join(' ')}`),
 )
 
-test('it opens exactly the named links, and the listed faults describe what is left', () => {
+test('it opens exactly the named links, and the listed faults describe what is left', async () => {
   const property = fc.property(fc.array(fault, { maxLength: 4 }), twoSides(IDS, 2), fc.boolean(), (faults, [a, b], oneWay) => {
     const [plan, retyped] = [newPlan(), newPlan()]
     for (const command of faults) type(plan, command)
@@ -42,7 +42,7 @@ test('it opens exactly the named links, and the listed faults describe what is l
     for (const command of plan.commands()) type(retyped, command)
     expect([blockedIn(plan), blockedIn(retyped)]).toEqual([left, left])
   })
-  fc.assert(property, { numRuns: quickOr(50, 300) })
+  await fc.assert(property, { numRuns: quickOr(50, 300) })
 })
 
 test("chaos adds its partition to the user's, and heals only its own", () => {

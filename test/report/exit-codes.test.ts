@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { combineExitCodes, exitOfError, exitOfRun, exitOfSuite } from '../../src/report/exit-codes.ts'
 import { block, check, failedBlock, run, suite } from './result-fixtures.ts'
@@ -6,8 +6,8 @@ import { block, check, failedBlock, run, suite } from './result-fixtures.ts'
 describe('exit code precedence: 130, 2, 3, 1, 4, 124', () => {
   const order = [130, 2, 3, 1, 4, 124, 0]
 
-  it('the code with the highest precedence wins, regardless of position', () => {
-    fc.assert(
+  it('the code with the highest precedence wins, regardless of position', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.constantFrom(...order), { minLength: 1, maxLength: 8 }), (codes) => {
         expect(combineExitCodes(codes)).toBe(order.find((code) => codes.includes(code)))
       }),

@@ -1,7 +1,7 @@
 // Tells a lab that a stall of the machine left without a verdict from one that did not pass for another reason.
 
-/** As in `src/report/stalls.ts`, which Node 20 cannot import. */
-export const SIGNIFICANT_STALL_MS = 250
+import { SIGNIFICANT_STALL_MS } from '../../src/report/stalls.ts'
+
 /** The warnings that a delay of the lab causes. */
 const WARNINGS_OF_DELAY = ['late-command', 'delayed-request']
 

@@ -1,11 +1,10 @@
 /** Tests what the end of a round says about failures, stalls, skips and slow files. */
 import { readFileSync } from 'node:fs'
 import { expect, test, vi } from 'vitest'
-import * as product from '../../src/report/stalls.ts'
+import { SIGNIFICANT_STALL_MS } from '../../src/report/stalls.ts'
 import { needs } from '../needs.ts'
 import { INSTALL } from './programs.mjs'
 import { readLabs, readTests } from './reports.mjs'
-import { SIGNIFICANT_STALL_MS } from './stalls.mjs'
 import { summaryLines } from './summary.mjs'
 import { QUICK_BUDGET_MS, testFiles, tierOf } from './tiers.mjs'
 
@@ -92,10 +91,6 @@ test.each([
   const result = readLabs({ suites: [suite] }, false)
   expect([result.failures.length, result.stalled.length]).toEqual([count, 1 - count])
   expect(summaryOf(result)[0]).toContain('a.md')
-})
-
-test('a stall is significant from the same length as in the product', () => {
-  expect(SIGNIFICANT_STALL_MS).toBe(product.SIGNIFICANT_STALL_MS)
 })
 
 test('a test that was skipped for a stall is reported, and neither passes nor fails', () => {

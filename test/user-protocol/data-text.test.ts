@@ -1,5 +1,5 @@
 import { runInNewContext } from 'node:vm'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { decode, encode } from '../../src/protocol/codec.ts'
 import { parseData, stringifyData } from '../../src/user-protocol/data-text.ts'
@@ -7,7 +7,7 @@ import { copyJson, copyPlain } from '../../src/user-protocol/plain-data.ts'
 import { formatValue } from '../../src/user-protocol/step-text.ts'
 import { fromWire, toWire } from '../../src/user-protocol/wire-messages.ts'
 
-it('restores any data from text and from the wire', () => {
+it('restores any data from text and from the wire', async () => {
   const values = [fc.uint8Array(), fc.uint8Array().map((bytes) => Buffer.from(bytes)), fc.constantFrom('\n', '\ud800', null, 1)]
   const data = fc.anything({ values, key: fc.constantFrom('a', '0', '__proto__', '\n'), maxDepth: 3 })
   const property = fc.property(data, (value) => {
@@ -15,7 +15,7 @@ it('restores any data from text and from the wire', () => {
     expect(parseData(stringifyData(message))).toStrictEqual(message)
     expect(fromWire(decode(encode(toWire(message))))).toStrictEqual(message)
   })
-  fc.assert(property)
+  await fc.assert(property)
 })
 
 it('copies data of another context, and only the viewed part of its bytes', () => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { emptyOutput } from '../../src/protocol/machine.ts'
 import { type Random, seededRandom } from '../../src/protocol/random.ts'
@@ -67,7 +67,7 @@ function openStore(log: Uint8Array[] = []) {
 }
 
 describe('durable state', () => {
-  it('matches a plain-data model after any handlers, and after recovery from any durable prefix', () => {
+  it('matches a plain-data model after any handlers, and after recovery from any durable prefix', async () => {
     const property = fc.property(fc.integer(), (seed) => {
       let model = initial()
       let store = openStore()
@@ -98,7 +98,7 @@ describe('durable state', () => {
         compacted = store.log.length
       }
     })
-    fc.assert(property, { numRuns: quickOr(15, 80) })
+    await fc.assert(property, { numRuns: quickOr(15, 80) })
   })
 
   it('stores a small record for a small change of a large state', () => {

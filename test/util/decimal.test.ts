@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { compareDecimals, computeDecimal, normalizeDecimal, parseDecimal } from '../../src/util/decimal.ts'
 
@@ -43,8 +43,8 @@ test('decimals compare exactly where floats would not', () => {
   expect(compareDecimals('a', 'a')).toBeNull()
 })
 
-test('normalisation is idempotent', () => {
-  fc.assert(
+test('normalisation is idempotent', async () => {
+  await fc.assert(
     fc.property(fc.bigInt({ min: -(10n ** 20n), max: 10n ** 20n }), fc.integer({ min: 0, max: 999_999 }), (whole, places) => {
       const normal = normalizeDecimal(`${whole}.${String(places).padStart(6, '0')}`)
       expect(normal).not.toBeNull()

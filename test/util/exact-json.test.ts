@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { canonicalKey, isInteger, isObject, type Json, MAX_JSON_DEPTH, parseExact, stringifyExact } from '../../src/util/exact-json.ts'
 
@@ -13,12 +13,12 @@ describe('exact JSON', () => {
     '{"$number":"1","a":{"$$number":1.0}}',
   ])('writes %s back unchanged', (text) => expect(stringifyExact(parseExact(text))).toBe(text))
 
-  it('keeps every generated value and every large integer', () => {
+  it('keeps every generated value and every large integer', async () => {
     const property = fc.property(fc.jsonValue(), fc.bigInt(), (value, big) => {
       const text = `[${JSON.stringify(value)},${big}]`
       expect(stringifyExact(parseExact(text))).toBe(text)
     })
-    fc.assert(property, { numRuns: 200 })
+    await fc.assert(property, { numRuns: 200 })
   })
 
   it('gives different values different keys', () => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import * as units from '../../src/util/units.ts'
 
@@ -71,18 +71,18 @@ describe('quantities', () => {
     ['60s', null],
   ])('clock jump %s', (text, ms) => expect(units.parseSkew(text)).toBe(ms))
 
-  it('formatted values parse back unchanged', () => {
+  it('formatted values parse back unchanged', async () => {
     const ms = fc.integer({ min: 0, max: 86_400_000 })
-    const roundTrip = (max: number, format: (n: number) => string, parse: (text: string) => number | null): void => {
-      fc.assert(
+    const roundTrip = async (max: number, format: (n: number) => string, parse: (text: string) => number | null) => {
+      await fc.assert(
         fc.property(fc.integer({ min: 0, max }), (n) => {
           expect(parse(format(n))).toBe(n)
         }),
       )
     }
-    roundTrip(86_400_000, units.formatDuration, units.parseDuration)
-    roundTrip(1e9, units.formatSize, units.parseSize)
-    fc.assert(
+    await roundTrip(86_400_000, units.formatDuration, units.parseDuration)
+    await roundTrip(1e9, units.formatSize, units.parseSize)
+    await fc.assert(
       fc.property(ms, ms, (a, b) => {
         const range = { lowMs: Math.min(a, b), highMs: Math.max(a, b) }
         expect(units.parseDurationRange(units.formatDurationRange(range))).toEqual(range)

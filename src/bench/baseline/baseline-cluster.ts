@@ -49,7 +49,8 @@ export async function openBaselineCluster(run: Run, put: PutProfile, clients: nu
         const child = start([process.execPath, ...nodeFlags(mode), bundlePath('bare.js'), JSON.stringify(config)], {
           // Give each process its own OS session, like the lab's nodes. Linux divides CPU time by session, which affects the result.
           detached: true,
-          stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
+          stdio: ['ignore', 'ignore', 'inherit'],
+          ipc: true,
           env: process.env,
         })
         processes.push(child)

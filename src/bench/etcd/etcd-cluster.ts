@@ -56,7 +56,7 @@ export async function startEtcd({ program }: EtcdBinary, members: number): Promi
   process.prependOnceListener('exit', kill)
   const close = async (): Promise<void> => {
     kill()
-    await Promise.all(running.values())
+    await Promise.all(running.values().map(({ result }) => result))
     process.off('exit', kill)
     await watchdog.close()
     folder.remove()
@@ -87,7 +87,7 @@ export async function startEtcd({ program }: EtcdBinary, members: number): Promi
         env: { PATH: process.env.PATH, ETCD_UNSUPPORTED_ARCH: process.arch },
       })
       const { pid } = child
-      if (pid === undefined) throw new EnvironmentFailure(`${program} did not start`, (await child).cause)
+      if (pid === undefined) throw new EnvironmentFailure(`${program} did not start`, (await child.result).cause)
       running.set(pid, child)
       watchdog.add(pid)
       child.once('exit', () => {
@@ -96,7 +96,7 @@ export async function startEtcd({ program }: EtcdBinary, members: number): Promi
       })
     }
     const leader = async (): Promise<number> => {
-      for (const untilMs = performance.now() + LEADER_TIMEOUT_MS; performance.now() < untilMs; ) {
+      for (const untilMs = performance.now() + LEADER_TIMEOUT_MS; performance.now() < untilMs;) {
         if (running.size < members) {
           const logs = all.map(({ name }) => readFileSync(join(folder.path, `${name}.log`), 'utf8').trim())
           throw new EnvironmentFailure(`an etcd server exited unexpectedly: ${logs.find((log) => log !== '') ?? 'no output'}`)

@@ -64,7 +64,7 @@ export class GrpcConnection {
 
   private constructor(socket: Socket) {
     this.#socket = socket
-    socket.on('data', (bytes) => this.#feed(bytes))
+    socket.on('data', (bytes: Buffer) => this.#feed(bytes))
     socket.on('error', (error) => this.#fail(error))
     socket.on('close', () => this.#fail(new Error('the server closed the connection')))
     const increment = Buffer.alloc(4)

@@ -53,7 +53,7 @@ export async function startCopyLoop(folder: string, count: number, command: read
       process.off('exit', killAll)
       killAll()
       for (const { input, output } of nodes) for (const socket of [input, output]) socket.destroy()
-      await Promise.all(nodes.map(({ child }) => child))
+      await Promise.all(nodes.map(({ child }) => child.result))
     },
   }
 }

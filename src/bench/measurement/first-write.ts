@@ -22,7 +22,7 @@ export async function timeFirstWrite(
     text += chunk.toString()
     if (Number.isNaN(ms) && /^ok/m.test(text)) ms = performance.now() - startedMs
   })
-  const { exitCode, cause } = await child
+  const { exitCode, cause } = await child.result
   if (exitCode !== 0 || Number.isNaN(ms)) throw new Error(`the lab exited with code ${exitCode}: ${text}`, { cause })
   return { ms, text }
 }

@@ -67,7 +67,7 @@ export class TerminalLab {
     })
     this.#exited = new Promise((resolve, reject) => {
       this.#child.on('close', resolve)
-      if (this.#child.pid === undefined) void this.#child.then(({ cause }) => reject(cause))
+      if (this.#child.pid === undefined) void this.#child.result.then(({ cause }) => reject(cause))
     })
     // Prepend the listener, so that the lab is killed before its folder is removed.
     process.prependOnceListener('exit', this.#kill)

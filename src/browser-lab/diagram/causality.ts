@@ -1,5 +1,4 @@
 import type { EndpointId } from '../../protocol/machine.ts'
-import { groupBy } from '../../util/group-by.ts'
 import type { DrawnRun, DrawnStep } from './drawn-run.ts'
 
 type Run = Pick<DrawnRun, 'steps' | 'messages'>
@@ -12,7 +11,7 @@ export interface Timestamp {
 
 /** Only a step that sends or receives has a timestamp. */
 export function timestampsOf({ steps, messages }: Run, processes: readonly EndpointId[]): ReadonlyMap<DrawnStep, Timestamp> {
-  const received = groupBy(messages, ({ receive }) => receive)
+  const received = Map.groupBy(messages, ({ receive }) => receive)
   const sending = new Set(messages.map(({ send }) => send))
   const zero = { lamport: 0, vector: processes.map(() => 0) }
   const clocks = new Map<EndpointId | null, Timestamp>()
@@ -31,7 +30,7 @@ export function timestampsOf({ steps, messages }: Run, processes: readonly Endpo
 
 /** Returns the step and all that happened before it. */
 export function causalPastOf({ steps, messages }: Run, last: DrawnStep): ReadonlySet<DrawnStep> {
-  const received = groupBy(messages, ({ receive }) => receive)
+  const received = Map.groupBy(messages, ({ receive }) => receive)
   const past = new Set([last])
   const reached = new Set<EndpointId | null>()
   for (const step of steps.toReversed()) {

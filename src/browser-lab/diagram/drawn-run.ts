@@ -1,7 +1,6 @@
 /** Chooses the events of a period that the space-time diagram draws, and joins them into steps. */
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { EventKind } from '../../report/diagram/space-time-diagram.ts'
-import { groupBy } from '../../util/group-by.ts'
 import type { RunEvent } from './run-event.ts'
 
 export const MAX_STEPS = 200
@@ -52,7 +51,7 @@ export function eventsIn(log: readonly RunEvent[], { fromMs, untilMs }: Period):
   const upToEnd = log.filter(({ atMs }) => atMs <= untilMs)
   const events = upToEnd.slice(upToEnd.findLastIndex(({ kind }) => kind === 'reset') + 1)
   const earlier = events.filter(({ atMs, kind }) => atMs < fromMs && ['crash', 'sleep', 'restart', 'fault', 'recover'].includes(kind))
-  const latest = [...groupBy(earlier, (event) => ('process' in event ? event.process : null)).values()].flatMap((own) => own.slice(-1))
+  const latest = [...Map.groupBy(earlier, (event) => ('process' in event ? event.process : null)).values()].flatMap((own) => own.slice(-1))
   const standing = latest.flatMap((event): RunEvent[] => {
     if (event.kind === 'crash' || event.kind === 'sleep')
       return [{ ...event, atMs: fromMs, text: event.kind === 'crash' ? 'is down' : 'sleeps' }]
@@ -96,7 +95,9 @@ function drawnSendsIn(log: readonly RunEvent[], queued: ReadonlySet<Send>): Read
       ? { ...event, phase, arrives: arrived.has(event.message) }
       : []
   })
-  const series = groupBy(sends, ({ phase, process, to, label, series, arrives }) => [phase, process, to, series ?? label, arrives].join())
+  const series = Map.groupBy(sends, ({ phase, process, to, label, series, arrives }) =>
+    [phase, process, to, series ?? label, arrives].join(),
+  )
   const drawn = [...series.values()].flatMap((equal) => {
     const last = equal.at(-1) as Send
     const count = equal.every(({ label }) => label === last.label) ? `sent ${equal.length} times` : `last of ${equal.length}`
@@ -112,7 +113,9 @@ function queuedRepeatsIn(log: readonly RunEvent[]): ReadonlySet<Send> {
   const broadcastOf = ({ process, atMs, label }: Send): string => [process, atMs, label].join()
   const passed = new Set(sends.filter(({ message }) => ended.has(message)).map(broadcastOf))
   const waiting = sends.filter(({ message }) => !ended.has(message))
-  const repeats = [...groupBy(waiting, ({ process, to, label }) => [process, to, label].join()).values()].flatMap((equal) => equal.slice(1))
+  const repeats = [...Map.groupBy(waiting, ({ process, to, label }) => [process, to, label].join()).values()].flatMap((equal) =>
+    equal.slice(1),
+  )
   return new Set(repeats.filter((send) => !passed.has(broadcastOf(send))))
 }
 

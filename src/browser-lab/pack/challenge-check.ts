@@ -4,7 +4,6 @@ import { checkOwnSolution, type Round } from '../../course/marking/attacks/key-c
 import { bundledLabName } from '../../lab/suites/bundled-labs.ts'
 import type { LabSource } from '../../lab/suites/lab-loader.ts'
 import { replaySimulatedAttacks } from '../../simulated-lab/thread-pool.ts'
-import { groupBy } from '../../util/group-by.ts'
 
 /** Throws UsageError. The bundled challenges have their own tests, and a handout has no solution to try. */
 export async function checkChallenges(sources: readonly LabSource[], signal: AbortSignal): Promise<void> {
@@ -19,6 +18,6 @@ export async function checkChallenges(sources: readonly LabSource[], signal: Abo
 
 /** A copy of the template for challenges has its title. */
 export function titleWarnings(sources: readonly LabSource[]): readonly string[] {
-  const twins = [...groupBy(sources, ({ lab }) => lab.title).values()].filter(({ length }) => length > 1)
+  const twins = [...Map.groupBy(sources, ({ lab }) => lab.title).values()].filter(({ length }) => length > 1)
   return twins.map((labs) => `${labs.map(({ file }) => file).join(' and ')} have the same title. To mark them together, give each its own`)
 }

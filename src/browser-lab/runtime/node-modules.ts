@@ -1,4 +1,5 @@
 /** Node's modules in a web worker, as far as the lab and its screen use them. A member that is left out is undefined. */
+
 import { sha256 } from '@noble/hashes/sha2.js'
 import { Buffer } from 'buffer/index.js'
 import { dequal } from 'dequal'
@@ -6,6 +7,7 @@ import { EventEmitter } from 'events/events.js'
 import { deflateSync, inflateSync } from 'fflate'
 import path from 'path-browserify'
 import type { Members } from '../../simulated-host/platform.ts'
+import { portableCrc32 } from '../../util/portable-crc32.ts'
 import { PACKAGE_FOLDER } from '../pack/page-content.ts'
 import { Histogram } from './histogram.ts'
 import { createMemoryFiles } from './memory-files.ts'
@@ -89,6 +91,7 @@ const MODULES: Readonly<Record<string, object>> = {
   // The history compresses its pages only in memory, so any format will do.
   zlib: {
     constants: {},
+    crc32: portableCrc32,
     brotliCompressSync: (bytes: Uint8Array) => deflateSync(bytes, { level: 1 }),
     brotliDecompressSync: (bytes: Uint8Array) => Buffer.from(inflateSync(bytes)),
   },

@@ -145,7 +145,7 @@ export class Session {
   }
 
   async #followRealTime(): Promise<void> {
-    for (let dueMs = performance.now(); this.#state !== 'over'; ) {
+    for (let dueMs = performance.now(); this.#state !== 'over';) {
       await this.#step()
       dueMs = Math.max(dueMs + TICK_MS, performance.now() - MAX_LAG_MS)
       const waitMs = dueMs - performance.now()

@@ -2,7 +2,6 @@
 import Big from 'big.js'
 import type { HistoryOperation } from '../../history/operation-pairing.ts'
 import { computeDecimal, parseDecimal } from '../../util/decimal.ts'
-import { groupBy } from '../../util/group-by.ts'
 import { invokedNumber, returnedNumber, textsOf, valueTextOf } from '../operation-helpers.ts'
 import { type VersionGraph, valueOfVersion, versionGraphs } from '../versions/version-graph.ts'
 
@@ -17,7 +16,7 @@ export interface CounterHistory {
 export function counterHistoriesOf(operations: readonly HistoryOperation[]): CounterHistory[] {
   if (isAddAndRead(operations)) return [fromAddAndRead(operations)]
   const graphs = versionGraphs(operations)
-  return [...groupBy(operations, ({ key }) => key)].flatMap(([key, keyOperations]) =>
+  return [...Map.groupBy(operations, ({ key }) => key)].flatMap(([key, keyOperations]) =>
     key === null ? [] : (fromTextValues(key, keyOperations, graphs.get(key)) ?? []),
   )
 }

@@ -1,13 +1,12 @@
 /** The sums that some amounts can make, if each may be left out. */
 import Big from 'big.js'
-import { groupBy } from '../../util/group-by.ts'
 
 /** Both ends are included. */
 export type Range = [low: bigint, high: bigint]
 
 /** Returns each sum of a number in `start` and a subset of `amounts`, as sorted ranges. Null if that takes more than `maxRanges`. */
 export function withAnyOf(start: readonly Range[], amounts: readonly bigint[], maxRanges: number): readonly Range[] | null {
-  const counted = [...groupBy(amounts, (amount) => amount)].map(([amount, { length }]) => ({ amount, count: BigInt(length) }))
+  const counted = [...Map.groupBy(amounts, (amount) => amount)].map(([amount, { length }]) => ({ amount, count: BigInt(length) }))
   return withCopiesOf(start, counted, maxRanges)
 }
 
@@ -47,7 +46,7 @@ export function includesSum(ranges: readonly Range[], sum: bigint): boolean {
 /** Returns a function that counts a number in the greatest common divisor of `amounts`. It returns null if that leaves a remainder. */
 export function inUnitsOf(amounts: Iterable<Big>): (value: Big) => bigint | null {
   let unit = new Big(0)
-  for (const amount of amounts) for (let rest = amount.abs(); !rest.eq(0); ) [unit, rest] = [rest, unit.mod(rest)]
+  for (const amount of amounts) for (let rest = amount.abs(); !rest.eq(0);) [unit, rest] = [rest, unit.mod(rest)]
   if (unit.eq(0) || unit.eq(1)) return (value) => (value.round().eq(value) ? BigInt(value.toFixed()) : null)
   return (value) => (value.mod(unit).eq(0) ? BigInt(value.div(unit).toFixed()) : null)
 }

@@ -1,6 +1,5 @@
 /** Decides by arithmetic whether adds give a key's last read. They commute, so no order has to be tried. */
 import type Big from 'big.js'
-import { groupBy } from '../../util/group-by.ts'
 import { includesSum, inUnitsOf, withCopiesOf } from '../counters/subset-sums.ts'
 import type { KvOperation, RegisterValue } from '../linearizability/register-model.ts'
 import { areAll, type Copies, type Fit, fitIf, isRepeatable, type LastWrites, numberOf, operandOf, valueWrittenBy } from './last-writes.ts'
@@ -37,11 +36,11 @@ function amountOf(add: KvOperation): Big | null {
 
 /** Lets every add that is not due be left out, whatever their real-time order. */
 export function fitsSum({ changes }: LastWrites, { due, sum, read }: AddedSum, copies: Copies): Fit {
-  const groups = [...groupBy(changes, operandOf).values()].map((same) => ({ same, amount: amountOf(same[0] as KvOperation) as Big }))
+  const groups = [...Map.groupBy(changes, operandOf).values()].map((same) => ({ same, amount: amountOf(same[0] as KvOperation) as Big }))
   const inUnits = inUnitsOf(groups.map(({ amount }) => amount))
   const extra = inUnits(read.minus(sum))
   if (extra === null || extra === 0n) return fitIf(extra === 0n)
-  const dueByOperand = groupBy(due, operandOf)
+  const dueByOperand = Map.groupBy(due, operandOf)
   const amounts = groups.map(({ same, amount }) => {
     const units = inUnits(amount) as bigint
     const counted = dueByOperand.get(operandOf(same[0] as KvOperation))?.length ?? 0

@@ -1,6 +1,5 @@
 /** Keeps account of the operations of unknown outcome that an execution has used. Each may take effect once, after its invocation. */
 import type { HistoryOperation } from '../../history/operation-pairing.ts'
-import { groupBy } from '../../util/group-by.ts'
 import { mixHash } from '../../util/mix-hash.ts'
 
 /** Operations with the same effect. They are used in the order of their invocations, so a count says which are left. */
@@ -19,7 +18,7 @@ export class Grouper {
   }
 
   by<T>(items: readonly T[], effectOf: (item: T) => string): Interchangeable<T>[] {
-    return [...groupBy(items, effectOf).values()].map((members) => this.one(members))
+    return [...Map.groupBy(items, effectOf).values()].map((members) => this.one(members))
   }
 }
 

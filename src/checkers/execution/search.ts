@@ -21,8 +21,7 @@ export interface Moment<S extends Step> {
 
 /** A move applies a step, or else an operation of unknown outcome, of which the state keeps account. `assumed` describes the latter. */
 export type Move<State, S, Assumed> =
-  | { readonly step: S; readonly state: State }
-  | { readonly step: null; readonly assumed: Assumed; readonly state: State }
+  { readonly step: S; readonly state: State } | { readonly step: null; readonly assumed: Assumed; readonly state: State }
 
 /**
  * A wrong move cannot cause a pass, since the replay rejects it. A move that is wrongly left out causes a false accusation, so each
@@ -43,8 +42,7 @@ export interface Found<State, Entry> {
 }
 
 export type Outcome<State, S, Assumed> =
-  | { readonly found: true; readonly ends: readonly [Found<State, S | Assumed>, ...Found<State, S | Assumed>[]] }
-  | Failure<State, S>
+  { readonly found: true; readonly ends: readonly [Found<State, S | Assumed>, ...Found<State, S | Assumed>[]] } | Failure<State, S>
 
 /** No execution gets past `stuck`, which met `state`. That is certain only if the search was exhaustive. */
 interface Failure<State, S> {

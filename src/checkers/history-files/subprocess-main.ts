@@ -6,9 +6,7 @@ import { checkHistoryBytes } from './check-file.ts'
 import type { FileVerdict } from './file-verdict.ts'
 
 export type CheckSubprocessResult =
-  | { readonly verdict: FileVerdict }
-  | { readonly badHistory: Pick<BadHistory, 'line' | 'why' | 'file'> }
-  | { readonly error: string }
+  { readonly verdict: FileVerdict } | { readonly badHistory: Pick<BadHistory, 'line' | 'why' | 'file'> } | { readonly error: string }
 
 const [model = '', name = '', parentPid, options = '{}'] = process.argv.slice(2)
 exitWithParent(Number(parentPid))

@@ -107,7 +107,7 @@ export class WriteClusters {
       for (let at = rows.length - 1; at >= 0; at--) {
         const row = rows[at] as number
         if (table.kind(row) !== kind || table.isOpen(row)) continue
-        for (let value = table.required(row); value !== NONE && this.of(value) === NONE && writerOf.has(value); ) {
+        for (let value = table.required(row); value !== NONE && this.of(value) === NONE && writerOf.has(value);) {
           const writer = writerOf.get(value)
           this.#byValue.set(value, this.#add(writer))
           value = table.required(writer)

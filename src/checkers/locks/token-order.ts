@@ -1,5 +1,4 @@
 /** The quick rules for fencing tokens. The lock's model implies them, but they give the shortest proofs. */
-import { groupBy } from '../../util/group-by.ts'
 import { describeClient } from '../explain/violation-phrases.ts'
 import { EXPLAINED, invalid, type Judgement, judgeEach } from '../judgement.ts'
 import type { LockStep } from './lock-steps.ts'
@@ -20,7 +19,7 @@ export function judgeTokenOrder(steps: readonly LockStep[]): Judgement {
 
 export function judgeUniqueTokens(steps: readonly LockStep[]): Judgement {
   const grants = steps.filter(({ kind }) => kind === 'lock')
-  return judgeEach(groupBy(grants, ({ token }) => token).values(), ([first, second]) => {
+  return judgeEach(Map.groupBy(grants, ({ token }) => token).values(), ([first, second]) => {
     if (first === undefined || second === undefined) return EXPLAINED
     const clients = `${describeClient(first.operation.invoke)} and ${describeClient(second.operation.invoke)}`
     return invalid(`the lock ${first.lock} gave the same token ${first.token} to both ${clients}`, [first.operation, second.operation])

@@ -7,7 +7,6 @@ import { CANONICAL_MARKER } from '../../history/formats/syntax/edn-values.ts'
 import { type EdnValue, keyword } from '../../history/formats/syntax/edn-writer.ts'
 import type { HistoryOperation } from '../../history/operation-pairing.ts'
 import { canonicalKey, isList, type Json } from '../../util/exact-json.ts'
-import { groupBy } from '../../util/group-by.ts'
 import { plural } from '../../util/plural.ts'
 import type { CheckLimits, Verdict } from '../checker.ts'
 import { checkLinearizable } from '../linearizability/checker.ts'
@@ -65,7 +64,7 @@ export const checkLinKv: WorkloadChecker = (history, { limits }) => {
   const { operations, judge } = workloadOperations(history)
   const deadline = performance.now() + limits.timeMs
   const remaining = (): CheckLimits => ({ ...limits, timeMs: Math.max(1, Math.round(deadline - performance.now())) })
-  const keys = [...groupBy(operations, ({ key }) => key ?? '')].map(([key, ofKey]) => ({
+  const keys = [...Map.groupBy(operations, ({ key }) => key ?? '')].map(([key, ofKey]) => ({
     key,
     ofKey,
     ...checkRegister(ofKey, maelstromReading, remaining()),

@@ -5,7 +5,6 @@
 import { type EdnValue, keyword } from '../../history/formats/syntax/edn-writer.ts'
 import type { HistoryOperation } from '../../history/operation-pairing.ts'
 import { canonicalKey, isList, type Json } from '../../util/exact-json.ts'
-import { groupBy } from '../../util/group-by.ts'
 import { quantileOfSorted } from '../../util/percentile.ts'
 import { plural } from '../../util/plural.ts'
 import type { Verdict } from '../checker.ts'
@@ -75,7 +74,7 @@ export const checkSet: WorkloadChecker = (history) => {
 
 /** Builds each read's set of the elements whose addition had begun, and finds the first example of each kind of impossible read. */
 function scanReads(operations: readonly HistoryOperation[], additions: readonly SetAddition[]): { reads: SetRead[]; gaps: Gap[] } {
-  const additionsOf = groupBy(additions, ({ element }) => element)
+  const additionsOf = Map.groupBy(additions, ({ element }) => element)
   const gaps: { unexpected?: Gap; refused?: Gap; repeated?: Gap } = {}
   const has = (read: HistoryOperation, value: Json): string => `a read ${whereAndWhen(read)} has ${showJson(value)}`
   const reads = operations.map((operation): SetRead => {

@@ -1,7 +1,6 @@
 /** Finds faults of a transactional node that Maelstrom lets pass. */
 import type { HistoryOperation } from '../../history/operation-pairing.ts'
 import { canonicalKey, isList, type Json } from '../../util/exact-json.ts'
-import { groupBy } from '../../util/group-by.ts'
 import { clientNameOf } from '../explain/value-format.ts'
 import { witnessOf } from '../operation-helpers.ts'
 import type { TransactionKind } from '../transactions/types.ts'
@@ -150,7 +149,7 @@ function findDirtyWrite(reads: readonly ExternalRead[]): Gap | null {
   const settled = reads.flatMap(({ reader, key, writer }) =>
     writer !== undefined && writer.end < reader.begin && nodeOf(writer) === nodeOf(reader) ? [{ reader, key, writer }] : [],
   )
-  for (const [reader, own] of groupBy(settled, (read) => read.reader)) {
+  for (const [reader, own] of Map.groupBy(settled, (read) => read.reader)) {
     if (own.length < 2) continue
     const winners = new Map(own.map((read) => [canonicalKey(read.key), read]))
     /** For each writer: the other writers that overwrote it, each with a key where it did. */
@@ -201,7 +200,7 @@ function checkReplication(
     }
   }
   const unjudged: string[] = []
-  for (const [node, own] of groupBy(reads, ({ reader }) => recordedNodeOf(reader))) {
+  for (const [node, own] of Map.groupBy(reads, ({ reader }) => recordedNodeOf(reader))) {
     if (node === undefined || [...writingNodes].every((other) => other === node)) continue
     if (own.some(({ writer }) => writer !== undefined && recordedNodeOf(writer) !== node)) continue
     const missesAfter = (ageNs: number): MissedWrite[] =>

@@ -1,7 +1,6 @@
 /** The checker of the unique-ids workload. Ids are compared by structure, and numbers without rounding. */
 import type { HistoryOperation } from '../../history/operation-pairing.ts'
 import { canonicalKey, type Json } from '../../util/exact-json.ts'
-import { groupBy } from '../../util/group-by.ts'
 import { plural } from '../../util/plural.ts'
 import type { Verdict } from '../checker.ts'
 import type { WorkloadChecker } from './types.ts'
@@ -27,7 +26,7 @@ function rangeOf(ids: readonly Json[]): { readonly pair: readonly [Json, Json]; 
 export const checkUniqueIds: WorkloadChecker = (history) => {
   const { operations, judge } = workloadOperations(history)
   const acknowledged = operations.filter(({ outcome }) => outcome === 'ok')
-  const duplicates = [...groupBy(acknowledged, (operation) => canonicalKey(resultOf(operation))).values()].filter(
+  const duplicates = [...Map.groupBy(acknowledged, (operation) => canonicalKey(resultOf(operation))).values()].filter(
     (same): same is [HistoryOperation, HistoryOperation, ...HistoryOperation[]] => same.length > 1,
   )
   const { pair, isOrdered } = rangeOf(acknowledged.map(resultOf))

@@ -1,7 +1,6 @@
 /** Finds what the check of any workload leaves out: operations of an unknown kind, and nodes that it has no answer from. */
 import type { HistoryEvent } from '../../history/event-types.ts'
 import { abbreviateIds, compareIds } from '../../protocol/endpoint-ids.ts'
-import { groupBy } from '../../util/group-by.ts'
 import { plural } from '../../util/plural.ts'
 import type { WorkloadChecker } from './types.ts'
 
@@ -13,7 +12,7 @@ export function withScope(check: WorkloadChecker, kinds: readonly string[], fina
     const known = unknown.length === 0 ? history : history.filter(isKnown)
     const result = check(known, options)
     const leftOut = [
-      ...[...groupBy(unknown, ({ f }) => f)].map(
+      ...[...Map.groupBy(unknown, ({ f }) => f)].map(
         ([f, { length }]) => `${plural(length, 'operation')} of the unknown kind "${f}" could not be checked`,
       ),
       ...unobservedNodes(known, options.nodes, finalKind),

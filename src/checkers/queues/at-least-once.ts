@@ -1,7 +1,6 @@
 import type { HistoryEvent } from '../../history/event-types.ts'
 import { finalReadClients } from '../../history/final-read-clients.ts'
 import type { HistoryOperation } from '../../history/operation-pairing.ts'
-import { groupBy } from '../../util/group-by.ts'
 import { plural } from '../../util/plural.ts'
 import type { Checker, Verdict } from '../checker.ts'
 import { formatHistoryValue } from '../explain/value-format.ts'
@@ -43,7 +42,7 @@ const isTake = ({ f }: { readonly f: string }): boolean => f === 'take' || f ===
 
 function checkMessages(history: readonly HistoryEvent[], isDrain: DrainTest): Verdict {
   const { operations, counts } = dataOperations(history.filter((event) => isPush(event) || isTake(event)))
-  const queues = [...groupBy(operations, ({ key }) => key ?? '')].map(([name, ofQueue]) => queueOf(name, ofQueue, isDrain))
+  const queues = [...Map.groupBy(operations, ({ key }) => key ?? '')].map(([name, ofQueue]) => queueOf(name, ofQueue, isDrain))
   return { ...judge(queues), ...counts }
 }
 
@@ -66,13 +65,13 @@ function queueOf(name: string, operations: readonly HistoryOperation[], isDrain:
   const answered = takes.filter(
     (take) => take.outcome === 'ok' || ((take.f === 'dequeue' || take.completion?.error !== undefined) && foundQueueEmpty(take)),
   )
-  const pushesOf = groupBy(pushes, textOf)
-  const deliveriesOf = groupBy(answered.filter(isDelivery), textOf)
+  const pushesOf = Map.groupBy(pushes, textOf)
+  const deliveriesOf = Map.groupBy(answered.filter(isDelivery), textOf)
   const confirmed = pushes.filter(({ outcome }) => outcome === 'ok')
   return {
     name,
     invented: answered.filter((take) => isDelivery(take) && countMatched(pushesOf.get(textOf(take)) ?? [], [take]) === 0),
-    missing: [...groupBy(confirmed, textOf)].flatMap(([text, same]) => same.slice(deliveriesOf.get(text)?.length ?? 0)),
+    missing: [...Map.groupBy(confirmed, textOf)].flatMap(([text, same]) => same.slice(deliveriesOf.get(text)?.length ?? 0)),
     emptyTake: answered.findLast((take) => !isDelivery(take) && isDrain(take, answered.at(-1))),
     indeterminateTakes: takes.filter(({ outcome }) => outcome === 'info'),
     confirmed: confirmed.length,

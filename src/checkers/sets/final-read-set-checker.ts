@@ -1,5 +1,4 @@
 import type { HistoryEvent } from '../../history/event-types.ts'
-import { groupBy } from '../../util/group-by.ts'
 import type { Checker, Verdict } from '../checker.ts'
 import { formatPercentOf } from '../explain/value-format.ts'
 import { describeClientAndTime } from '../explain/violation-phrases.ts'
@@ -84,7 +83,7 @@ function outcomeOf(collection: SetHistory): SetOutcome {
     return { collection, last: null, acknowledged: acknowledged.length, lost: [], dropped: [], unexpected: [], late: [], recovered: 0 }
   const { elements, operation: read } = last
   const missing = acknowledged.filter(({ element, operation }) => operation.end < read.begin && !elements.has(element))
-  const byRemoval = groupBy(missing, (addition) => collection.removalOf(addition, read.end))
+  const byRemoval = Map.groupBy(missing, (addition) => collection.removalOf(addition, read.end))
   const attempted = new Set(additions.filter(({ operation }) => operation.begin < read.end).map(({ element }) => element))
   const acknowledgedElements = new Set(acknowledged.map(({ element }) => element))
   return {

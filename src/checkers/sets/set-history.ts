@@ -3,7 +3,6 @@
  * (`append cart ,eggs` and `get cart`), where the set is the union of all siblings.
  */
 import type { HistoryOperation } from '../../history/operation-pairing.ts'
-import { groupBy } from '../../util/group-by.ts'
 import { clientNameOf, nameOfOperation } from '../explain/value-format.ts'
 import { elementOf, elementsOf, formatElementList, textsOf, valueTextOf } from '../operation-helpers.ts'
 import { searchAncestors, type VersionGraph, versionGraphs } from '../versions/version-graph.ts'
@@ -41,7 +40,7 @@ const NUMERIC_OPERATIONS: ReadonlySet<string> = new Set(['add', 'mul'])
 export function setHistoriesOf(operations: readonly HistoryOperation[]): SetHistory[] {
   if (operations.some(({ f }) => f === 'read')) return [fromAddAndRead(operations)]
   const graphs = versionGraphs(operations)
-  const byKey = groupBy(operations, ({ key }) => key ?? '')
+  const byKey = Map.groupBy(operations, ({ key }) => key ?? '')
   return [...byKey].flatMap(([key, keyOperations]) =>
     keyOperations.some(({ f }) => NUMERIC_OPERATIONS.has(f)) ? [] : [fromTextValues(key, keyOperations, graphs.get(key))],
   )

@@ -2,7 +2,6 @@
  * Finds the anomalies of the levels between read-committed and consistent-view, in which a transaction sees only a part of another. Each is
  * also a cycle with one rw edge, so the stronger levels need no search for them.
  */
-import { groupBy } from '../../util/group-by.ts'
 import { NONE } from '../int-column.ts'
 import type { Findings } from './findings.ts'
 import { addDataEdges, type VersionOrder } from './graph/dependencies.ts'
@@ -58,7 +57,7 @@ function* obligationsOf(
     for (const writer of [...versions].map((version) => table.liveWriterOf(version)))
       if (writer !== NONE && writer !== transaction && !seenAt.has(writer)) seenAt.set(writer, step)
   }
-  const readsByKey = groupBy(reads.keys(), (step) => keyAt(table, step))
+  const readsByKey = Map.groupBy(reads.keys(), (step) => keyAt(table, step))
   for (const [writer, first] of seenAt)
     for (const missed of stepsOf(table, writer))
       for (const step of table.role.get(missed) === FINAL_WRITE ? (readsByKey.get(keyAt(table, missed)) ?? []) : []) {

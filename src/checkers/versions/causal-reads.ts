@@ -25,7 +25,7 @@ export function causalReadsOf(graph: VersionGraph): CausalRead[] {
   for (const root of reads) {
     if (states.has(root)) continue
     // This depth-first search keeps its stack in the chain, which may be too long for recursion.
-    for (let chain: ReadChain | null = { read: root, shownBy: null }; chain !== null; ) {
+    for (let chain: ReadChain | null = { read: root, shownBy: null }; chain !== null;) {
       const { read, shownBy }: ReadChain = chain
       states.set(read, 'open')
       const source = findSource(read, undefined)

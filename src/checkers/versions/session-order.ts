@@ -4,7 +4,6 @@
  */
 import type { HistoryEvent } from '../../history/event-types.ts'
 import type { HistoryOperation } from '../../history/operation-pairing.ts'
-import { groupBy } from '../../util/group-by.ts'
 import { plural } from '../../util/plural.ts'
 import type { Verdict } from '../checker.ts'
 import { clientNameOf } from '../explain/value-format.ts'
@@ -34,7 +33,7 @@ export function checkByUniqueValues(history: readonly HistoryEvent[]): Verdict {
   const { operations, counts } = clientOperations(history)
   const unjudged: string[] = []
   let judged = 0
-  for (const [key, ofKey] of groupBy(operations, ({ key }) => key ?? '')) {
+  for (const [key, ofKey] of Map.groupBy(operations, ({ key }) => key ?? '')) {
     const effective = ofKey.filter(({ f, outcome }) => outcome === 'ok' || (outcome === 'info' && f !== 'get'))
     if (!hasUniqueWrites(effective)) {
       unjudged.push(key)
@@ -111,8 +110,8 @@ function edgesOf(operations: readonly HistoryOperation[]): Edge[] {
 function findCycle(edges: readonly Edge[]): Edge[] | null {
   const toAbsent = edges.find(({ to }) => to.value === null)
   if (toAbsent !== undefined) return [toAbsent]
-  const leaving = groupBy(edges, ({ from }) => from.value)
-  const entering = groupBy(edges, ({ to }) => to.value)
+  const leaving = Map.groupBy(edges, ({ from }) => from.value)
+  const entering = Map.groupBy(edges, ({ to }) => to.value)
   // Kahn's algorithm removes every value that no cycle leads to.
   const unordered = new Map([...entering].map(([value, { length }]) => [value, length]))
   const ordered = [...leaving.keys()].filter((value) => !unordered.has(value))

@@ -6,7 +6,6 @@ import type { HistoryEvent } from '../../history/event-types.ts'
 import { type HistoryOperation, pairOperations } from '../../history/operation-pairing.ts'
 import type { VersionLineage } from '../../protocol/machine.ts'
 import { parseDecimal } from '../../util/decimal.ts'
-import { groupBy } from '../../util/group-by.ts'
 import { hasLineage } from './version-graph.ts'
 
 interface LoggedWrite {
@@ -24,7 +23,7 @@ interface LoggedWrite {
 export function withLogIndexLineage(history: readonly HistoryEvent[]): readonly HistoryEvent[] {
   if (hasLineage(history) || !history.some(({ facts }) => facts?.entry !== undefined)) return history
   const keyed = pairOperations(history).filter(({ invoke, key }) => invoke.about === undefined && key !== null)
-  const keys = groupBy(keyed, ({ key }) => key)
+  const keys = Map.groupBy(keyed, ({ key }) => key)
   const lineages = new Map<HistoryEvent, VersionLineage>()
   for (const operations of keys.values()) deriveKeyLineage(operations, lineages)
   return history.map((event) => {
@@ -41,7 +40,7 @@ function deriveKeyLineage(operations: readonly HistoryOperation[], lineages: Map
   }
   const positioned = new Set(logged.map(({ operation }) => operation))
   const unpositioned = operations.filter((write) => write.f !== 'get' && write.outcome !== 'fail' && !positioned.has(write))
-  const byValue = groupBy(
+  const byValue = Map.groupBy(
     logged.toSorted((a, b) => a.operation.begin - b.operation.begin),
     (write) => write.value,
   )

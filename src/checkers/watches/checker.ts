@@ -5,7 +5,6 @@
 import type { HistoryOperation } from '../../history/operation-pairing.ts'
 import { WATCH, type WatchEvent } from '../../models/watches.ts'
 import { partitionPoint } from '../../util/binary-search.ts'
-import { groupBy } from '../../util/group-by.ts'
 import { plural } from '../../util/plural.ts'
 import type { Checker, Verdict } from '../checker.ts'
 import { formatHistoryValue } from '../explain/value-format.ts'
@@ -61,7 +60,7 @@ function judge(watches: readonly RecordedWatch[], writes: readonly RecordedWrite
   const all = [...known.values()].sort((a, b) => a.event.revision - b.event.revision)
   let undelivered = 0
   const gaps = judgeEach(
-    groupBy(watches, ({ prefix }) => prefix),
+    Map.groupBy(watches, ({ prefix }) => prefix),
     ([prefix, related]) => {
       const events = all.filter(({ event }) => event.key.startsWith(prefix))
       const reached = related.reduce((latest, watch) => Math.max(latest, nextRevisionOf(watch), watch.compaction?.revision ?? 0), 0)
@@ -114,11 +113,11 @@ function judgeOrigins(watches: readonly RecordedWatch[], writes: readonly Record
   const sourceId = (key: string, value: RecordedWrite['value']): string => JSON.stringify(value === undefined ? [key] : [key, value])
   // Appends are tried first, because an append fits few values and an add fits any number.
   const rank = ({ operation }: RecordedWrite): number => Number(operation.f !== 'append')
-  const unplaced = groupBy(
+  const unplaced = Map.groupBy(
     writes.filter(({ revision, value }) => revision === undefined || value === undefined).sort((a, b) => rank(a) - rank(b)),
     ({ key, value }) => sourceId(key, value),
   )
-  const computing = groupBy(
+  const computing = Map.groupBy(
     writes.filter(({ value }) => value === undefined),
     ({ key }) => key,
   )

@@ -1,8 +1,9 @@
 /**
  * Spawns child processes with the execa library, which is loaded lazily. Output is not buffered, and killing leftover children is left to
- * the orphan watchdog. IPC uses Node's own `ipc` stdio entry, because execa's `ipc: true` would process each message a second time.
+ * the orphan watchdog. Callers get Node's own child process, whose events come in order and whose messages are not deferred.
  */
-import type { Options, ResultPromise } from 'execa'
+import type { ChildProcess } from 'node:child_process'
+import type { Options, Result, ResultPromise } from 'execa'
 import { perComputer } from '../../util/per-computer.ts'
 
 const EXECA_DEFAULTS: Options = {
@@ -16,17 +17,17 @@ const EXECA_DEFAULTS: Options = {
 }
 
 /** Options for spawning a child process. `env` is its complete environment; nothing is inherited. */
-export interface SpawnOptions extends Pick<Options, 'cwd' | 'detached' | 'gid' | 'killSignal' | 'serialization' | 'timeout' | 'uid'> {
+export interface SpawnOptions
+  extends Pick<Options, 'cwd' | 'detached' | 'gid' | 'ipc' | 'killSignal' | 'serialization' | 'timeout' | 'uid'> {
   readonly env: Readonly<Record<string, string | undefined>>
   /** The child's standard streams. A number is an open file descriptor. */
-  readonly stdio: 'ignore' | readonly ('ignore' | 'inherit' | 'ipc' | 'pipe' | number)[]
+  readonly stdio: 'ignore' | readonly ('ignore' | 'inherit' | 'pipe' | number)[]
 }
 
-/**
- * A child process that is also a promise of its result, and never rejects. If the spawn failed, `pid` is undefined and the result's `cause`
- * says why.
- */
-export type StartedProcess = ResultPromise
+export interface StartedProcess extends ChildProcess {
+  /** Never rejects. If the spawn failed, `pid` is undefined and the result's `cause` says why. */
+  readonly result: Promise<Result>
+}
 
 export type StartProcess = (command: readonly [program: string, ...args: string[]], options: SpawnOptions) => StartedProcess
 
@@ -41,10 +42,10 @@ async function loadExeca(): Promise<StartProcess> {
   const { execa } = await import('execa')
   return ([program, ...args], { stdio, ...options }) => {
     // execa's types allow only descriptors 0 to 2, but it passes others through.
-    const merged: Options = { ...EXECA_DEFAULTS, ...options, stdio: stdio as Options['stdio'] }
-    const started = execa(program, args, merged)
+    const merged = { ...EXECA_DEFAULTS, ...options, stdio } as Options
+    const result = execa(program, args, merged) as ResultPromise
     // A failed send or kill emits `error`, which would crash this process without a listener.
-    started.on('error', () => {})
-    return started
+    result.nodeChildProcess.on('error', () => {})
+    return Object.assign(result.nodeChildProcess, { result })
   }
 }

@@ -18,6 +18,6 @@ export function deathSignalPrefix(start: StartProcess): Promise<readonly string[
 
 async function detectSetpriv(start: StartProcess): Promise<readonly string[]> {
   if (process.platform !== 'linux') return []
-  const trial = await start([...PREFIX, 'true'], { stdio: 'ignore', env: process.env, timeout: 2_000, killSignal: 'SIGKILL' })
+  const trial = await start([...PREFIX, 'true'], { stdio: 'ignore', env: process.env, timeout: 2_000, killSignal: 'SIGKILL' }).result
   return trial.exitCode === 0 ? PREFIX : []
 }

@@ -1,5 +1,4 @@
 /** Finds hand-ins that are copies of one link. Equal work gives equal runs, so the page adds a random word to the links of each run. */
-import { groupBy } from '../../util/group-by.ts'
 import { findLinks, lessonOfLink } from './submissions/link-finder.ts'
 import type { SubmittedContent } from './submissions/work-fingerprint.ts'
 
@@ -23,7 +22,7 @@ export function wordsOf(content: SubmittedContent, names: readonly string[], key
 
 export function warningsOfEqualWords(lab: string, submissions: readonly (WithWords & { readonly student: string })[]): string[] {
   const uses = submissions.flatMap(({ student, words = [] }) => words.map((word) => ({ student, word })))
-  const groups = [...groupBy(uses, ({ word }) => word).values()].map((group) => [...new Set(group.map(({ student }) => student))])
+  const groups = [...Map.groupBy(uses, ({ word }) => word).values()].map((group) => [...new Set(group.map(({ student }) => student))])
   const lists = new Set(groups.filter((students) => students.length > 1).map((students) => students.join(', ')))
   return [...lists].map((list) => `these students have handed in the same run of ${lab}, which changes no points: ${list}`)
 }

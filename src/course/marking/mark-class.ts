@@ -2,7 +2,6 @@
 import { combineExitCodes } from '../../report/exit-codes.ts'
 import type { CiSlice } from '../../util/ci-slice.ts'
 import { exit } from '../../util/exit-code-table.ts'
-import { groupBy } from '../../util/group-by.ts'
 import { guardOutputs } from '../../util/io/output-guard.ts'
 import { outputKinds } from '../../util/io/output-kinds.ts'
 import { type WithWords, warningsOfEqualWords } from './hand-in-words.ts'
@@ -79,7 +78,7 @@ export async function markClass(
   const copyWarnings = labs.flatMap(({ lab, marker }) => warningsOfEqualWords(lab, marker.submissionsIn(undefined)))
   const students = new Set(due.map(({ student }) => student))
   return {
-    rows: [...groupBy(results, ({ student }) => student).values()].flat().flatMap(({ rows }) => rows),
+    rows: [...Map.groupBy(results, ({ student }) => student).values()].flat().flatMap(({ rows }) => rows),
     labs: labs.map(({ lab }) => lab),
     students: students.size,
     alreadyMarked: new Set(handIns.map(({ student }) => student)).size - students.size,

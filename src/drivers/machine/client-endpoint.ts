@@ -1,5 +1,6 @@
 /** Runs a protocol's client state machine on a UDP socket. Used by interactive clients, load clients and the health probe. */
 
+import { crc32 } from 'node:zlib'
 import { isNode } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId, InspectQuery, Machine, Operation } from '../../protocol/machine.ts'
 import { PRINT_EVENT } from '../../protocol/machine.ts'
@@ -11,7 +12,6 @@ import { RelaySocket } from '../../runtime/process/udp/relay-socket.ts'
 import { type Addresses, UdpEndpoint } from '../../runtime/process/udp/udp-event-loop.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { EnvironmentFailure } from '../../util/io/environment-errors.ts'
-import { crc32 } from '../../util/io/native-crc32.ts'
 import type { RunClock } from '../../util/io/run-clock.ts'
 import { perComputer } from '../../util/per-computer.ts'
 import type { ClientConnection, ConnectionListener } from '../../workload/client-connection.ts'

@@ -178,11 +178,12 @@ export class NodeProcess extends SupervisedProcess implements NodeHandle {
     const child = this.#options.start([program, ...args, JSON.stringify(this.#options.config)], {
       // A separate session keeps Ctrl-C in the lab's terminal from reaching the node.
       detached: true,
-      stdio: ['ignore', log, log, 'ipc'],
+      stdio: ['ignore', log, log],
+      ipc: true,
       env: nodeEnvironment(),
     })
     closeSync(log)
-    if (child.pid === undefined) void child.then(({ cause }) => this.#onSpawnFailure(cause))
+    if (child.pid === undefined) void child.result.then(({ cause }) => this.#onSpawnFailure(cause))
     else {
       this.pid = child.pid
       this.target = signalTargetOf(child.pid, 'process')
@@ -286,7 +287,7 @@ function kindOf(message: ToChild): string {
 
 /**
  * Returns the environment for node processes, without the lab's debugger, hooks and coverage. Also drops NODE_EXTRA_CA_CERTS: nodes use no
- * TLS, and with it Node 20 loads all certificates at startup, which takes twice as long as the startup itself.
+ * TLS, and with it Node loads all certificates at startup, which takes twice as long as the startup itself.
  */
 function nodeEnvironment(): NodeJS.ProcessEnv {
   const { NODE_OPTIONS: _options, NODE_V8_COVERAGE: _coverage, NODE_EXTRA_CA_CERTS: _certificates, ...rest } = process.env

@@ -137,7 +137,7 @@ export class MaelstromNodeProcess extends SupervisedProcess implements NodeHandl
     const { pid } = child
     if (pid === undefined) {
       for (const descriptor of pipes.lab) closeSync(descriptor)
-      const { cause } = await child
+      const { cause } = await child.result
       throw new EnvironmentFailure(`cannot start ${port.name}: ${messageOf(cause)}`, cause)
     }
     this.pid = pid

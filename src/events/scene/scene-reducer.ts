@@ -1,7 +1,6 @@
 /** The reducer that applies an event to the scene (the view model). All lists are bounded, because a run may last for days. */
 import { nodeIds } from '../../protocol/endpoint-ids.ts'
 import { DEFAULT_LEADER_LABELS } from '../../protocol/leader-labels.ts'
-import { groupBy } from '../../util/group-by.ts'
 import type { EventOf, KnownEvent, LabEvent, MessageInFlight, MessageRecord, SampledStatusRow } from '../event-types.ts'
 import { pushHealthInterval } from '../health-intervals.ts'
 import { isRecentOverwrite, overwrittenBetween } from './overwritten-log-entries.ts'
@@ -187,7 +186,7 @@ function applyDepartures({ slowMotion }: Scene, { messages, time }: EventOf<'dep
 function applyNumbers({ slowMotion }: Scene, event: EventOf<'numbered-in-flight'>): Pick<Scene, 'slowMotion'> {
   if (slowMotion === undefined) return {}
   const nameOf = ({ from, to, label, sentNs, dueNs }: MessageInFlight): string => [from, to, label, sentNs, dueNs].join()
-  const numbered = groupBy(event.messages, nameOf)
+  const numbered = Map.groupBy(event.messages, nameOf)
   const messages = slowMotion.messages.map((message) =>
     message.number === undefined ? (numbered.get(nameOf(message))?.shift() ?? message) : message,
   )

@@ -7,7 +7,6 @@ import type { Id } from '../../protocol/public/types.ts'
 import { seededRandom } from '../../protocol/random.ts'
 import { KEEP_STATE_INSIDE, ProtocolMistake } from '../../user-protocol/protocol-errors.ts'
 import { ownInstance, type Program } from '../../user-protocol/resolved-definition.ts'
-import { groupBy } from '../../util/group-by.ts'
 import type { Transition } from './transition-types.ts'
 
 /** The number of calls that each new instance runs. Short runs test the state after a start, and long ones find counters. */
@@ -35,7 +34,7 @@ export function hiddenStateMistake({ file }: Program, id: Id): ProtocolMistake {
 /** Repeats each process's calls on new instances of the protocol: in random orders, and then backwards. Returns null if all agree. */
 export function findHiddenState(program: Program, calls: readonly HandlerCall[]): ProtocolMistake | null {
   const random = seededRandom('hidden state')
-  for (const [id, own] of groupBy(calls, (call) => call.id)) {
+  for (const [id, own] of Map.groupBy(calls, (call) => call.id)) {
     const orders = RUN_LENGTHS.map((length) => Array.from({ length }, () => random.pick(own)))
     for (const order of [...orders, own.slice(0, MAX_REVERSED_CALLS).reverse()]) {
       const instance = ownInstance(program, id)

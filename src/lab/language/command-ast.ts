@@ -240,8 +240,7 @@ export type NetworkCommand =
   | { readonly name: 'release' }
 
 export type PartitionShape =
-  | { readonly kind: 'groups'; readonly groups: readonly SetExpr[] }
-  | { readonly kind: 'named'; readonly topology: Topology }
+  { readonly kind: 'groups'; readonly groups: readonly SetExpr[] } | { readonly kind: 'named'; readonly topology: Topology }
 
 export interface LinkExpr {
   readonly from: SetExpr
@@ -396,8 +395,7 @@ export interface TypedArguments {
 
 /** Makes nodes lie, as in `two-faced` or `censor=c1`, or makes them honest again. */
 export type LieCommand =
-  | { readonly name: 'lie'; readonly nodes: SetExpr; readonly how: string }
-  | { readonly name: 'honest'; readonly nodes: SetExpr }
+  { readonly name: 'lie'; readonly nodes: SetExpr; readonly how: string } | { readonly name: 'honest'; readonly nodes: SetExpr }
 
 /** Runs `script` in a shell. A null `client` is the prompt's. */
 export interface ExecCommand {

@@ -25,8 +25,7 @@ import { allSettings } from './setting-parser.ts'
 import { nearestWord } from './spelling-suggestions.ts'
 
 export type HelpResult =
-  | { readonly ok: true; readonly lines: readonly string[] }
-  | { readonly ok: false; readonly message: string; readonly nearest?: string }
+  { readonly ok: true; readonly lines: readonly string[] } | { readonly ok: false; readonly message: string; readonly nearest?: string }
 
 /** The topic that lists every command. */
 export const ALL_COMMANDS = 'all'

@@ -54,8 +54,7 @@ export type SetResolution =
   | { readonly ok: false; readonly why: string }
 
 export type GroupResolution =
-  | { readonly ok: true; readonly groups: readonly (readonly EndpointId[])[] }
-  | { readonly ok: false; readonly why: string }
+  { readonly ok: true; readonly groups: readonly (readonly EndpointId[])[] } | { readonly ok: false; readonly why: string }
 
 type ItemResolution = { readonly ids: readonly EndpointId[] } | { readonly why: string }
 

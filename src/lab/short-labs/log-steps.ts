@@ -1,7 +1,6 @@
 /** Finds the steps of an action in what the servers logged during it, and for each step a text that `await log` can wait for. */
 import type { ServerLogLine } from '../../drivers/driver.ts'
 import { signatureOf } from '../../protocol/fatal-line.ts'
-import { groupBy } from '../../util/group-by.ts'
 
 /** The lab needs about this long to see a line and inject a fault, so lines of one node that are closer together are one step. */
 const SAME_STEP_NS = 10e6
@@ -38,7 +37,7 @@ export function distinctLines({ usual, during }: Pick<ObservedLogs, 'usual' | 'd
 
 /** Returns the steps in the order of their times. */
 export function logStepsOf(logs: ObservedLogs): LogStep[] {
-  const steps = [...groupBy(distinctLines(logs), ({ node }) => node).values()]
+  const steps = [...Map.groupBy(distinctLines(logs), ({ node }) => node).values()]
     .flatMap(burstsOf)
     .flatMap((burst) => stepOf(burst, logs) ?? [])
   return steps.sort((a, b) => a.atNs - b.atNs)

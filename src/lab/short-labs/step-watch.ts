@@ -1,7 +1,6 @@
 /** Watches the logs and the traffic of a cluster, first without an action and then during one, and tells the action's steps from the rest. */
 import type { ServerLogLine } from '../../drivers/driver.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
-import { groupBy } from '../../util/group-by.ts'
 import { quote } from '../../util/quoted-text.ts'
 import { progressOf } from '../commands/await-step-command.ts'
 import type { Run } from '../run/run.ts'
@@ -73,7 +72,7 @@ export class StepWatch {
     const ofServers = [...this.#logSteps(beganNs), ...this.#turnSteps(beganNs, endedNs, node)]
     const ofProgram: TimedStep = { command: null, label: 'the end of its program', afterMs: (endedNs - beganNs) / 1e6, atNs: endedNs, node }
     const steps: [TimedStep, ...TimedStep[]] = [ofProgram, ...ofServers]
-    const byCount = [...groupBy(ofServers, (step) => step.peer ?? step.node)].sort(([, a], [, b]) => b.length - a.length)
+    const byCount = [...Map.groupBy(ofServers, (step) => step.peer ?? step.node)].sort(([, a], [, b]) => b.length - a.length)
     return { steps: steps.sort((a, b) => a.atNs - b.atNs), nodes: byCount.slice(0, MAX_LOGGING_NODES).map(([name]) => name) }
   }
 

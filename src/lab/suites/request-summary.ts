@@ -3,7 +3,6 @@ import { isServedBy, RESPONSE_DEADLINE_NS } from '../../checkers/availability.ts
 import { isSyntheticAt } from '../../history/earlier-run-writes.ts'
 import type { EventColumns } from '../../history/event-columns.ts'
 import type { RequestSummary } from '../../report/result.ts'
-import { groupBy } from '../../util/group-by.ts'
 import { percentile } from '../../util/percentile.ts'
 import { dueLatencySince } from '../exercised/load-shortfall.ts'
 import type { Run } from '../run/run.ts'
@@ -26,7 +25,7 @@ export function summariseRequests(history: EventColumns, untilNs: number, faults
     served: latenciesMs.length,
     p50Ms: percentile(latenciesMs, 0.5),
     p99Ms: percentile(latenciesMs, 0.99),
-    ...measureServiceTime([...groupBy(requests, ({ client }) => client).values()], faultsNs),
+    ...measureServiceTime([...Map.groupBy(requests, ({ client }) => client).values()], faultsNs),
   }
 }
 

@@ -4,7 +4,6 @@ import type { LabEvent } from '../../events/event-types.ts'
 import { leaderLabelsOf } from '../../protocol/leader-labels.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { ElectionTerms } from '../../protocol/mode.ts'
-import { groupBy } from '../../util/group-by.ts'
 import { plural } from '../../util/plural.ts'
 import type { FaultPeriod } from '../run/fault-periods.ts'
 import { type Attempt, chooseAttempt } from './election-choice.ts'
@@ -94,7 +93,7 @@ function messagesOfPhase(
     return fields.term === term || (fields.granted === false && time <= endNs)
   })
   const inAttempt = replies.filter((reply) => isOfAttempt(reply, 0))
-  const firstOfEach = [...groupBy(replies, ({ from }) => from).values()].flatMap((sent) => sent.slice(0, 1))
+  const firstOfEach = [...Map.groupBy(replies, ({ from }) => from).values()].flatMap((sent) => sent.slice(0, 1))
   return { requests: own, replies: replies.filter((reply) => inAttempt.includes(reply) || firstOfEach.includes(reply)) }
 }
 
@@ -114,7 +113,7 @@ function judgeVoters(
     if (answers.length === 0) return 'silent'
     return answers.some(({ fate }) => fate === 'passed') ? 'late' : 'lost'
   }
-  return groupBy(new Set(requests.map(({ to }) => to)), verdictOf)
+  return Map.groupBy(new Set(requests.map(({ to }) => to)), verdictOf)
 }
 
 function reasonOf({ candidate, ending }: Attempt, voters: ReadonlyMap<Verdict, EndpointId[]>, request: string): Explanation['reason'] {

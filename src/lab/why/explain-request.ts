@@ -6,7 +6,6 @@ import type { TimeSpan } from '../../network/types.ts'
 import { isClient, isNode } from '../../protocol/endpoint-ids.ts'
 import { leaderLabelsOf } from '../../protocol/leader-labels.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
-import { groupBy } from '../../util/group-by.ts'
 import { showValue } from '../../util/quoted-text.ts'
 import { ellipsize } from '../../util/text-width.ts'
 import type { FaultPeriod } from '../run/fault-periods.ts'
@@ -96,7 +95,7 @@ function hinderedMeanwhile(
     if (time < beginNs || time > endNs || isClient(from) || isClient(to)) return false
     return (reached.has(from) || reached.has(to)) && obstaclesOf(message).some((obstacle) => time < (shownFromNs.get(obstacle) ?? endNs))
   })
-  return [...groupBy(hindered, ({ from }) => reached.has(from)).values()].flatMap((group) => {
+  return [...Map.groupBy(hindered, ({ from }) => reached.has(from)).values()].flatMap((group) => {
     const isOneKind = group.every(({ label }) => label === group[0]?.label)
     return group.map((message) => ({ ...message, ...(!isOneKind && { label: 'other messages' }), isCertain: false }))
   })

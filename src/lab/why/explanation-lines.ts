@@ -1,5 +1,4 @@
 /** Lays an explanation out in about ten lines that fit a terminal of 80 columns. */
-import { groupBy } from '../../util/group-by.ts'
 import { plural } from '../../util/plural.ts'
 import { ellipsize, printable, textWidth, wrapWords } from '../../util/text-width.ts'
 import type { FaultPeriod } from '../run/fault-periods.ts'
@@ -104,7 +103,7 @@ function faultTexts({ faults, fromNs, toNs }: Explanation): string[] {
     return period.toNs > toNs && Number.isFinite(period.toNs) ? `${whole} (this fault is over now)` : whole
   }
   const ordered = faults.toSorted((a, b) => Number(a.toNs < fromNs) - Number(b.toNs < fromNs))
-  const groups = groupBy(ordered, (period) => `${nameOf(period)}, ${whenOf(period)}`)
+  const groups = Map.groupBy(ordered, (period) => `${nameOf(period)}, ${whenOf(period)}`)
   const texts = [...groups].map(([text, periods]) => {
     const nodes = periods.flatMap(({ fault }) => ('node' in fault ? [fault.node] : []))
     return nodes.length === 0 ? text : `${listIds(nodes)} ${text}`

@@ -1,6 +1,5 @@
 /** Folds messages into a few rows: one for all messages of a kind that met the same fate. */
 import type { EndpointId } from '../../protocol/machine.ts'
-import { groupBy } from '../../util/group-by.ts'
 import type { FaultPeriod } from '../run/fault-periods.ts'
 import { type Fate, fateOf, keyOfFate } from './message-fate.ts'
 import type { RecordedMessage } from './recorded-messages.ts'
@@ -61,7 +60,7 @@ export function foldMessages(
 
 /** Keeps the order of the rows, which is that of their time. */
 function merge(rows: readonly MessageRow[], sideOf: (row: MessageRow) => string): MessageRow[] {
-  const groups = groupBy(rows, (row) => [sideOf(row), row.label, row.fate, row.isCertain, keyOfFate(row)].join('\n'))
+  const groups = Map.groupBy(rows, (row) => [sideOf(row), row.label, row.fate, row.isCertain, keyOfFate(row)].join('\n'))
   return [...groups.values()].flatMap((group) =>
     group.slice(0, 1).map((first) => ({
       ...first,

@@ -2,7 +2,6 @@
 
 import { isClient } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
-import { groupBy } from '../../util/group-by.ts'
 import { plural } from '../../util/plural.ts'
 import type { MessageRecording } from './recorded-messages.ts'
 import type { ChosenRequest } from './request-choice.ts'
@@ -58,7 +57,7 @@ export function reasonOf(
   const missed = replies.filter(
     (reply) => !isInTime(reply) && !replies.some((other) => isInTime(other) && other.from === reply.from && other.time > reply.time),
   )
-  const silent = [...groupBy(delivered, ({ to }) => to)]
+  const silent = [...Map.groupBy(delivered, ({ to }) => to)]
     .filter(([node, asked]) => !replies.some(({ from, time }) => from === node && time >= (asked.at(-1)?.left ?? 0)))
     .map(([node]) => node)
   const lastWord = lastReply === undefined ? [] : [`the last answer that came was "${lastReply.label}" from ${lastReply.from}`]
@@ -102,8 +101,8 @@ function describeMissingReplies(
   recording: MessageRecording,
 ): string[] {
   const questions = messages.filter(({ from, isCertain, isReply }) => from !== client && isCertain && !isReply)
-  const waiting = [...groupBy(questions, ({ from }) => from)].flatMap(([node, asked]) => {
-    const firstByReceiver = [...groupBy(asked, ({ to }) => to).values()].flatMap((sends) => sends.slice(0, 1))
+  const waiting = [...Map.groupBy(questions, ({ from }) => from)].flatMap(([node, asked]) => {
+    const firstByReceiver = [...Map.groupBy(asked, ({ to }) => to).values()].flatMap((sends) => sends.slice(0, 1))
     const unanswered = firstByReceiver.filter((question) => question.to !== client && !hasAnswer(question))
     if (unanswered.length === 0) return []
     const receivers = listIds(firstByReceiver.map(({ to }) => to))

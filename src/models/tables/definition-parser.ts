@@ -64,7 +64,7 @@ const TOKEN = /"(?:[^"\\]|\\.)*"|[,:;|=\n]|[^\s",:;|=]+/y
 
 function tokenize(text: string): readonly Token[] {
   const tokens: Token[] = []
-  for (let at = 0; at < text.length; ) {
+  for (let at = 0; at < text.length;) {
     TOKEN.lastIndex = at
     const found = TOKEN.exec(text)?.[0]
     if (found === undefined) {

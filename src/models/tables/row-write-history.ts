@@ -74,7 +74,7 @@ export class RowWriteHistory {
     const unexplained = new Set(row.keys())
     const agrees = ({ sets }: RowWrite): boolean =>
       [...sets].every(([column, value]) => !unexplained.has(column) || row.get(column) === value)
-    for (let earliestEnd = Number.POSITIVE_INFINITY; ; ) {
+    for (let earliestEnd = Number.POSITIVE_INFINITY; ;) {
       // If the row lacks an acknowledged update's values, that update was overwritten, so it must precede the update chosen next.
       const contradicted = updates.filter((write) => write.operation.outcome === 'ok' && !agrees(write))
       const after = latestBegin(contradicted)

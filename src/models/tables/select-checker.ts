@@ -1,6 +1,5 @@
 /** Judges the answers of `select` for the `tables` checker, each row by itself. */
 import type { RecordedOperation, StoreVerdict } from '../../protocol/mode-specific-store.ts'
-import { groupBy } from '../../util/group-by.ts'
 import { rowsFromFact } from './recorded-schema.ts'
 import type { ColumnTests, ReadInterval, RowWriteHistory } from './row-write-history.ts'
 import { meetsConditions, parseSelectQuery, type SelectQuery, usedColumns } from './select-query.ts'
@@ -30,7 +29,7 @@ export function checkSelects(
     if (typeof query === 'string') continue
     const name = `${table.name}: ${`${select.client}'s select ${select.value}`.trim()}`
     const lines = String(select.facts?.rows ?? '').split('\n')
-    const answered = groupBy(
+    const answered = Map.groupBy(
       lines.flatMap((line) => [...rowsFromFact(line)]),
       ([key]) => key,
     )

@@ -26,10 +26,7 @@ export type Question = { id: string; to: Id; waitedMs: number }
 export type Step = Question & { kind: 'join' | 'successor' | 'candidate' }
 
 export type Purpose =
-  | { kind: 'client'; op: Op }
-  | { kind: 'survey'; op: Op; done: number; hops: number }
-  | { kind: 'finger'; index: number }
-  | { kind: 'join' }
+  { kind: 'client'; op: Op } | { kind: 'survey'; op: Op; done: number; hops: number } | { kind: 'finger'; index: number } | { kind: 'join' }
 
 /** `path` begins at the first node asked, and ends at the one being asked. `avoid` lists the nodes that did not answer. */
 export type Lookup = { purpose: Purpose; key: number; path: Id[]; avoid: Id[]; waitedMs: number; ageMs: number }

@@ -1,7 +1,6 @@
 /** Text about the scope of a result, shared by the reporters: its warnings, and what it exercised. */
 
 import { FAULT_KINDS } from '../../protocol/mode-chaos.ts'
-import { groupBy } from '../../util/group-by.ts'
 import { plural } from '../../util/plural.ts'
 import { type ChaosCoverage, type Exercised, joinCoverage } from '../exercised.ts'
 import type { CommandResult, RunResult, SuiteResult } from '../result.ts'
@@ -64,7 +63,7 @@ export function chaosCoverageLines({ suites, omitted }: Pick<RunResult, 'suites'
     'faults that found no unsynced data to drop, as is usual if each write is synced': counted(idle),
     'not tried, but possible with other seeds or flags': untried.filter((kind) => !(kind in excluded)),
     'not tried, since the lab or the system rules them out': untried.filter((kind) => kind in excluded && !unasked.includes(kind)),
-    ...Object.fromEntries(groupBy(unasked, (kind) => `not tried, since ${excluded[kind]}`)),
+    ...Object.fromEntries(Map.groupBy(unasked, (kind) => `not tried, since ${excluded[kind]}`)),
   }
   const lines = Object.entries(rows).flatMap(([label, kinds]) => (kinds.length === 0 ? [] : `${label}: ${kinds.join(', ')}`))
   return unasked.length === 0 ? lines : [...lines, `  to try that too, give "chaos" the flag --survives ${unasked.join(',')}`]

@@ -7,7 +7,6 @@ import { type EventName, parseEventName } from '../../protocol/logical-timestamp
 import type { EndpointId } from '../../protocol/machine.ts'
 import { partitionPoint } from '../../util/binary-search.ts'
 import { escapeControls } from '../../util/control-characters.ts'
-import { groupBy } from '../../util/group-by.ts'
 
 /** The regular expression with which ShiViz parses this log. Its default one would expect the description before the clock. */
 export const SHIVIZ_REGEX = '(?<host>\\S*) (?<clock>{.*})\\n(?<event>.*)'
@@ -18,7 +17,7 @@ export const SHIVIZ_REGEX = '(?<host>\\S*) (?<clock>{.*})\\n(?<event>.*)'
  */
 export function shivizLog(all: readonly StampedEvent[]): string {
   const names = all.flatMap(({ name }) => parseEventName(name) ?? [])
-  const hosts = groupBy(names, ({ id }) => id)
+  const hosts = Map.groupBy(names, ({ id }) => id)
   for (const events of hosts.values()) events.sort(compareEvents)
   const inOrder = [...all].sort((a, b) => a.atNs - b.atNs)
   const events = inOrder.map((event) => `${event.id} ${JSON.stringify(vectorClockOf(event, hosts))}\n${eventText(event)}\n`)

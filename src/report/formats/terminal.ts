@@ -3,7 +3,6 @@
 import { abridgeProof, formatCycle, formatVerdict } from '../../checkers/explain/verdict-format.ts'
 import { unreachable } from '../../protocol/assert.ts'
 import { exit } from '../../util/exit-code-table.ts'
-import { groupBy } from '../../util/group-by.ts'
 import { commandHint } from '../../util/io/command-hint.ts'
 import { plural } from '../../util/plural.ts'
 import { caveatsOfSuite } from '../caveats.ts'
@@ -200,7 +199,7 @@ function tableLines(run: RunResult): readonly string[] {
 /** Names the timings that did not pass, for each lab that tried several. */
 function failedTimingLines({ suites }: RunResult): readonly string[] {
   const simulated = suites.filter((suite) => suite.simulated !== undefined)
-  return [...groupBy(simulated, (suite) => `${suite.file} [${runName(suite)}]`)].flatMap(([name, rounds]) => {
+  return [...Map.groupBy(simulated, (suite) => `${suite.file} [${runName(suite)}]`)].flatMap(([name, rounds]) => {
     const failed = rounds.filter((suite) => exitOfSuite(suite) !== exit.passed && suite.cut !== 'interrupted')
     if (rounds.length === 1 || failed[0] === undefined) return []
     const timings = failed.map((suite) => suite.simulated?.timing).join(' ')

@@ -20,7 +20,7 @@ export async function followHistory(folder: string, ended: Promise<unknown>): Pr
   let start = 0
   let unfinishedLine = Buffer.alloc(0)
   try {
-    for (let isLastRead = false; !isLastRead; ) {
+    for (let isLastRead = false; !isLastRead;) {
       isLastRead = await Promise.race([ended.then(() => true), pause(POLL_MS, false, { ref: false })])
       for await (const chunk of createReadStream(join(folder, 'history.jsonl'), { start }) as AsyncIterable<Buffer>) {
         start += chunk.length

@@ -10,7 +10,6 @@ import { startingNode } from '../../events/scene/scene.ts'
 import type { RunDescription, RunMoment } from '../../events/simulated-run-data.ts'
 import { packageVersion } from '../../package.ts'
 import { isNode } from '../../protocol/endpoint-ids.ts'
-import { groupBy } from '../../util/group-by.ts'
 import { writeFileAtomically } from '../../util/io/atomic-write.ts'
 import { EnvironmentFailure, systemReasonOf } from '../../util/io/environment-errors.ts'
 import { isFolder, makeFolder } from '../../util/io/make-folder.ts'
@@ -72,7 +71,7 @@ function eventsOf(run: RunDescription): LabEvent[] {
   const { name, passed: _, ...verdict } = checkOf(run)
   // Use an end time of at least 1 ns, because a recording that ends at time 0 would be treated as empty.
   const time = Math.max(1, endUs * 1000)
-  const batches = groupBy(
+  const batches = Map.groupBy(
     run.messages.toSorted((a, b) => a[0] - b[0]),
     ([atUs]) => Math.floor(atUs / BATCH_US),
   )

@@ -13,7 +13,7 @@ export function pathShortener(known: readonly (string | null | undefined)[]): (t
   const outside = absolute.filter((path) => !path.startsWith(`${cwd}/`) && path !== cwd)
   const folders = [cwd, homedir(), packagePath('.'), ...outside, ...outside.map(dirname)].map((path) => resolve(path))
   const roots = [...new Set(folders)].filter((path) => path !== '/').sort((a, b) => b.length - a.length)
-  const anyRoot = roots.map((root) => root.replace(/[^\w/]/g, '\\$&')).join('|')
+  const anyRoot = roots.map((root) => RegExp.escape(root)).join('|')
   const pattern = new RegExp(String.raw`(?:file://|(?<![\w./-]))(${anyRoot})(?:(/)|(?![\w-]|\.\w))`, 'g')
   const shorten = (_whole: string, root: string, slash = ''): string => {
     const way = relative(cwd, root)

@@ -1,6 +1,7 @@
 /** A node as an OS process: wires a machine to its UDP endpoint, its disk and the IPC channel to the lab. */
 
 import { writeSync } from 'node:fs'
+import { crc32 } from 'node:zlib'
 import { leaderLabelsOf } from '../../protocol/leader-labels.ts'
 import { clockBugOf } from '../../protocol/logical-clock-bugs.ts'
 import type { EndpointId, HostTask, Machine, NextWork } from '../../protocol/machine.ts'
@@ -8,7 +9,6 @@ import type { MachineMode } from '../../protocol/machine-mode.ts'
 import { incarnationSeed, seededRandom } from '../../protocol/random.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { Ed25519Signatures } from '../../util/io/ed25519-signatures.ts'
-import { crc32 } from '../../util/io/native-crc32.ts'
 import { ownUsage } from '../../util/io/procfs.ts'
 import { RunClock } from '../../util/io/run-clock.ts'
 import { readKernelDrops } from '../../util/io/udp-kernel-drops.ts'

@@ -1,7 +1,6 @@
 /** The report that `sim --json` writes for a range of seeds, and the table that combines the reports of a split CI run. */
 
 import { alignColumns } from '../../util/aligned-columns.ts'
-import { groupBy } from '../../util/group-by.ts'
 import { findSliceGaps, type SliceGaps } from '../../util/missing-ci-slices.ts'
 import { plural } from '../../util/plural.ts'
 import { boolean, fields, list, number, oneOf, optional, text } from '../../util/schema.ts'
@@ -154,7 +153,7 @@ export function simTable(reports: readonly SimReport[]): readonly string[] {
     ...alignColumns([['mode', 'seeds', 'run', 'valid', 'invalid', 'undecided', 'thin'], ...rows, ['all', '', ...counts]]),
     ...findings,
     ...reports.flatMap(formatRefusals),
-    ...[...groupBy(reports, ({ mode }) => mode)].flatMap(([mode, parts]) =>
+    ...[...Map.groupBy(reports, ({ mode }) => mode)].flatMap(([mode, parts]) =>
       formatScope(mergeScopes(parts)).map((line) => `${mode}: ${line}`),
     ),
     ...reports.flatMap((report) => {

@@ -1,6 +1,7 @@
 /** Compares two runs of one seed, for code whose determinism no guard can ensure. */
+
+import { crc32 } from 'node:zlib'
 import { seededRandom } from '../../protocol/random.ts'
-import { crc32 } from '../../util/io/native-crc32.ts'
 import { Violation } from './invariant-checker.ts'
 
 export const DETERMINISTIC = 'deterministic'

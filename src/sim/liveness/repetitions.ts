@@ -5,7 +5,6 @@ import { isClient } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId, Message } from '../../protocol/machine.ts'
 import { MS, SECOND } from '../../protocol/time.ts'
 import type { Json } from '../../util/exact-json.ts'
-import { groupBy } from '../../util/group-by.ts'
 import { plural } from '../../util/plural.ts'
 import { DescribedRun } from '../schedule/described-run.ts'
 import type { ScheduleInMode } from '../schedule/saved-schedule.ts'
@@ -71,7 +70,7 @@ export function describeRepetitions({ mode, bug, schedule }: ScheduleInMode, end
 function describeActivities(activities: readonly Activity[]): string {
   const clauses = (['fires', 'receives', 'sends'] as const).flatMap((verb) => {
     const ofVerb = activities.filter((activity) => activity.verb === verb)
-    const groups = [...groupBy(ofVerb, ({ name }) => name)].sort((a, b) => b[1].length - a[1].length)
+    const groups = [...Map.groupBy(ofVerb, ({ name }) => name)].sort((a, b) => b[1].length - a[1].length)
     const texts = groups.map(([name, all]) => {
       const peers = [...new Set(all.map(({ peer }) => peer))].sort().join(' ')
       if (verb !== 'fires') return `${all.length} ${name} ${verb === 'sends' ? 'to' : 'from'} ${peers}`

@@ -4,7 +4,6 @@ import type { HistoryEvent } from '../../history/event-types.ts'
 import { ABANDONED } from '../../protocol/abandoned-result.ts'
 import { MS } from '../../protocol/time.ts'
 import { formatValue } from '../../user-protocol/step-text.ts'
-import { groupBy } from '../../util/group-by.ts'
 import { WINDOW_US } from './repetitions.ts'
 
 export interface WaitingClient {
@@ -21,7 +20,7 @@ export interface WaitingClient {
 export function waitingClients(history: readonly HistoryEvent[], endUs: number): WaitingClient[] {
   const usOf = ({ time }: HistoryEvent): number => (time ?? 0) / 1000
   const earlier = history.filter((event) => usOf(event) < endUs || (usOf(event) === endUs && event.type !== 'invoke'))
-  return [...groupBy(earlier, ({ client }) => client)].flatMap(([client, events]) => {
+  return [...Map.groupBy(earlier, ({ client }) => client)].flatMap(([client, events]) => {
     const since = events.slice(events.findLastIndex(({ type }) => type === 'ok') + 1)
     const tries = since.filter(({ type }) => type === 'invoke')
     const [first, newest, last] = [tries[0], tries.at(-1), since.at(-1)]

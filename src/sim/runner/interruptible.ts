@@ -21,7 +21,7 @@ export async function runWithPauses<Result>(
   signal?: AbortSignal,
   onPause?: () => void,
 ): Promise<Result | null> {
-  for (let sliceEndMs = 0; ; ) {
+  for (let sliceEndMs = 0; ;) {
     if (performance.now() >= sliceEndMs) {
       onPause?.()
       await handleSignals()

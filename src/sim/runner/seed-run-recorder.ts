@@ -7,7 +7,6 @@ import type { Message } from '../../protocol/machine.ts'
 import type { MachineMode } from '../../protocol/machine-mode.ts'
 import type { NodeView } from '../../protocol/mode.ts'
 import { MS } from '../../protocol/time.ts'
-import { groupBy } from '../../util/group-by.ts'
 import type { RecordedAction } from '../nemesis/fault-actions.ts'
 import { describeFaultActions, type FaultAction } from '../nemesis/fault-actions.ts'
 import { describeChoice, kindOf } from '../schedule/choice-text.ts'
@@ -86,7 +85,7 @@ function verdictOf({ violation, verdict, refusal }: Pick<SimResult, 'violation' 
 }
 
 function faultMoments(actions: readonly RecordedAction[]): RunMoment[] {
-  return [...groupBy(actions, ({ atUs, fault }) => `${atUs} ${fault}`).values()].flatMap((group): RunMoment[] => {
+  return [...Map.groupBy(actions, ({ atUs, fault }) => `${atUs} ${fault}`).values()].flatMap((group): RunMoment[] => {
     const done = group.map(({ action }) => action)
     const text = inOrder(done).join('; ')
     return [{ atUs: group[0]?.atUs ?? 0, kind: done.every(isUndo) ? 'undone' : 'fault', text }]

@@ -1,5 +1,4 @@
 /** What valid seeds did not test: timers that no fault outlasted, and operations that were not served or not checked. */
-import { groupBy } from '../../util/group-by.ts'
 import { plural } from '../../util/plural.ts'
 import { boolean, fields, list, number, optional, text } from '../../util/schema.ts'
 
@@ -62,9 +61,9 @@ export function mergeScopes(scopes: readonly SeedScope[]): SeedScope {
     .flatMap(({ timersNotOutlasted = [] }) => timersNotOutlasted)
     .filter(({ ms }) => ms >= longestFaultMs)
     .sort((a, b) => b.ms - a.ms)
-  const timersNotOutlasted = [...groupBy(timers, ({ name }) => name).values()].flatMap((same) => same.slice(0, 1)).slice(0, MAX_TIMERS)
+  const timersNotOutlasted = [...Map.groupBy(timers, ({ name }) => name).values()].flatMap((same) => same.slice(0, 1)).slice(0, MAX_TIMERS)
   const unserved = scopes.flatMap(({ notServed = [] }) => notServed)
-  const notServed = [...groupBy(unserved, ({ f }) => f).values()].map((parts) => ({
+  const notServed = [...Map.groupBy(unserved, ({ f }) => f).values()].map((parts) => ({
     ...parts.reduce((first, part) => (part.firstSeed < first.firstSeed ? part : first)),
     seeds: parts.reduce((sum, { seeds }) => sum + seeds, 0),
   }))

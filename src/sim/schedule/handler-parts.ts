@@ -3,7 +3,6 @@ import { stateChanges } from '../../events/state-changes.ts'
 import type { CallEffects, HandlerCall, StateChange, StepMessage, StepPart } from '../../events/step-types.ts'
 import type { EndpointId, Send } from '../../protocol/machine.ts'
 import type { Json } from '../../util/exact-json.ts'
-import { groupBy } from '../../util/group-by.ts'
 import { type Content, contentKey } from './held-messages.ts'
 
 /** The later handlers of a step share one part, since each part costs a copy of the state. */
@@ -56,7 +55,7 @@ export class HandlerParts {
     if (calls.every((call) => call === named)) return undefined
     const states = [before, ...this.#states, after]
     const made = this.#effects.flatMap(({ part, effects }) => (effects?.sends ?? []).map((send) => ({ part, send })))
-    const byContent = groupBy(made, ({ send }) => contentKey(contentOf(send)))
+    const byContent = Map.groupBy(made, ({ send }) => contentKey(contentOf(send)))
     const senders = sent.map((one) => (one.heldSince === undefined ? byContent.get(contentKey(one))?.shift()?.part : undefined))
     const sentBy = (part: number | undefined): StepMessage[] => sent.filter((_, at) => senders[at] === part)
     const parts = calls.map((call, at) => ({

@@ -1,8 +1,9 @@
 /** Names every message of a run. A datagram may hold several messages or a fragment of one, but a schedule delivers single messages. */
+
+import { crc32 } from 'node:zlib'
 import type { EndpointId, Message } from '../../protocol/machine.ts'
 import { messageRangesOf } from '../../runtime/node/outbox.ts'
 import { payloadStart, readEnvelopeKind, sealEnvelope } from '../../runtime/node/wire/envelope.ts'
-import { crc32 } from '../../util/io/native-crc32.ts'
 import { SentMessages } from '../world/datagram-decoder.ts'
 import { MessageIndex, type NamedMessage } from './message-index.ts'
 

@@ -1,12 +1,12 @@
 /** Describes the steps of a built-in mode's machines: which handlers ran, what they reported, and the state that they left. */
 
+import { crc32 } from 'node:zlib'
 import type { HandlerCall, ObservedCall } from '../../events/step-types.ts'
 import type { EndpointId, Input, Machine, MachineTimer, Message, Operation, OperationResult, Output } from '../../protocol/machine.ts'
 import { seededRandom } from '../../protocol/random.ts'
 import { INVOKE_VERB, SYNC_CAUSE, timerCause } from '../../protocol/step-phrases.ts'
 import { recoverStream } from '../../runtime/node/wal/recovery.ts'
 import { formatValue } from '../../user-protocol/step-text.ts'
-import { crc32 } from '../../util/io/native-crc32.ts'
 import type { OutgoingMessage, ProcessViews } from '../sim-test.ts'
 import type { SimulatedMode } from '../simulation.ts'
 import type { SimEndpoint } from '../world/endpoint.ts'

@@ -3,7 +3,6 @@
  * chains: an operation, timer or fault with the deliveries that it causes. It favours rare chains, such as elections, and late ones.
  */
 import type { Random } from '../../protocol/random.ts'
-import { groupBy } from '../../util/group-by.ts'
 import { processOf } from '../schedule/schedule.ts'
 import { directRequests } from './cluster-passes.ts'
 import { type Flush, originsOf, type Plan, type Trace, type TraceStep, withInstantSync, without } from './plan.ts'
@@ -25,10 +24,10 @@ interface Chain {
 
 function chainsOf(steps: readonly TraceStep[]): Chain[] {
   const origins = originsOf(steps)
-  const chains = [...groupBy(steps, ({ id }) => origins[id - 1] as TraceStep)]
+  const chains = [...Map.groupBy(steps, ({ id }) => origins[id - 1] as TraceStep)]
   const keyOf = ({ choice }: TraceStep): string | null => (choice.does === 'invoke' ? choice.request.key : null)
   const lastKey = keyOf(origins.findLast((origin) => keyOf(origin) !== null) ?? (origins[0] as TraceStep))
-  const kinds = groupBy(chains, ([{ choice }, members]) => {
+  const kinds = Map.groupBy(chains, ([{ choice }, members]) => {
     const types = new Set(members.flatMap((member) => ('type' in member.choice ? [member.choice.type] : [])))
     return `${choice.does === 'invoke' ? choice.request.f : `${choice.does} ${[...types].sort()}`}`
   })
@@ -89,7 +88,7 @@ function pinnedSteps(state: ShrinkState, steps: readonly TraceStep[]): readonly 
 
 /** Tries guesses until they have cost as much as `runs` runs of the current trace without finding a shorter one. */
 export function* sampleChains(state: ShrinkState, random: Random, runs: number): Pass {
-  for (let trace: Trace | null = null; trace !== state.current; ) {
+  for (let trace: Trace | null = null; trace !== state.current;) {
     trace = state.current
     const chains = chainsOf(trace.steps)
     const lastWork = state.work + runs * state.workOfCurrent

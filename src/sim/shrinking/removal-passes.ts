@@ -2,7 +2,6 @@
  * The passes that remove steps, or details of steps. They work on ever smaller chunks, like ddmin in Zeller and Hildebrandt, "Simplifying
  * and Isolating Failure-Inducing Input" (2002).
  */
-import { groupBy } from '../../util/group-by.ts'
 import { processOf } from '../schedule/schedule.ts'
 import { originsOf, processesIn, type TraceStep, withChoice } from './plan.ts'
 import type { Pass, ShrinkState } from './shrink-state.ts'
@@ -12,7 +11,7 @@ export function* truncate(state: ShrinkState): Pass {
   const { steps } = state
   if (steps.at(-1)?.choice.does === 'recover' && (yield* state.attempt({ steps: steps.slice(-1) }))) return
   if (!(yield* state.attempt({ steps: steps.slice(0, -1) }))) return
-  for (let passes = 0; state.steps.length - passes > 1; ) {
+  for (let passes = 0; state.steps.length - passes > 1;) {
     const middle = (passes + state.steps.length) >> 1
     if (!(yield* state.attempt({ steps: state.steps.slice(0, middle) }))) passes = middle
   }
@@ -113,7 +112,7 @@ export function* removeGroups(state: ShrinkState, minShare: number): Pass {
   for (;;) {
     const { steps } = state
     const groups = groupsOf(steps)
-    const sizes = [...groupBy(groups.flat(), (name) => name)].filter(([name]) => !tried.has(name) && !groups.at(-1)?.includes(name))
+    const sizes = [...Map.groupBy(groups.flat(), (name) => name)].filter(([name]) => !tried.has(name) && !groups.at(-1)?.includes(name))
     for (const [name, { length }] of sizes.sort((a, b) => b[1].length - a[1].length)) {
       if (length < Math.max(2, minShare * steps.length)) return
       tried.add(name)

@@ -145,8 +145,8 @@ function* reduce(state: ShrinkState): Pass {
   const random = seededRandom('shrink')
   yield* state.onEngine(() => removeFaults(state, Number.POSITIVE_INFINITY))
   yield* state.onEngine(() => truncate(state))
-  for (let pieces = 2; pieces < state.steps.length; ) pieces = yield* state.onEngine(() => coarseRound(state, random, pieces))
-  for (let length = Number.POSITIVE_INFINITY; state.steps.length < length; ) {
+  for (let pieces = 2; pieces < state.steps.length;) pieces = yield* state.onEngine(() => coarseRound(state, random, pieces))
+  for (let length = Number.POSITIVE_INFINITY; state.steps.length < length;) {
     length = yield* state.onEngine(() => fineRound(state, random))
     if (state.steps.length === length && length > 1) yield* state.searchOnEngine(searchNearby(state, random, searchRuns(state)))
     if (state.steps.length === length) yield* state.onEngine(() => removePairs(state, PAIR_REACH))

@@ -1,5 +1,4 @@
 /** Says in one sentence which handlers the servers of a stuck run still call at its end. */
-import { groupBy } from '../../util/group-by.ts'
 import { describeLastingFaults, type LastingFaults } from '../liveness/lasting-faults.ts'
 import { WINDOW_US } from '../liveness/repetitions.ts'
 import { typeInSchedule } from '../schedule/message-log.ts'
@@ -12,8 +11,8 @@ export function describeRetries(lastCalls: ReplayedRun['lastCalls'], lasting: La
       .map(({ call }) => (call.timer === undefined ? typeInSchedule(call.received ?? '') : `timer ${call.timer}`))
       .sort()
       .join(', ')
-  const servers = [...groupBy(late, ({ id }) => id)].sort(([a], [b]) => a.localeCompare(b))
-  const alike = [...groupBy(servers, ([, own]) => namesOf(own))]
+  const servers = [...Map.groupBy(late, ({ id }) => id)].sort(([a], [b]) => a.localeCompare(b))
+  const alike = [...Map.groupBy(servers, ([, own]) => namesOf(own))]
   const clauses = alike.map(([names, same]) => `${names} at ${same.map(([id]) => id).join(' ')}`)
   const retries = clauses.length === 0 ? 'and the servers fall silent' : `and these repeat without end: ${clauses.join('; ')}`
   return `${lasting === null ? 'all faults end' : describeLastingFaults(lasting)}, ${retries}`

@@ -3,7 +3,6 @@ import type { StateChange, Step, StepMessage, StepPart } from '../../events/step
 import { isClient } from '../../protocol/endpoint-ids.ts'
 import { MS } from '../../protocol/time.ts'
 import { formatNamedMessage, formatOutput, formatValue } from '../../user-protocol/step-text.ts'
-import { groupBy } from '../../util/group-by.ts'
 import { ellipsize, textWidth } from '../../util/text-width.ts'
 import { keyOf } from '../schedule/schedule.ts'
 import { type Conflict, isRead } from './conflict.ts'
@@ -52,7 +51,7 @@ export function detailsOf({ step, reasons }: RankedStep, conflict: Conflict): De
     ...notes,
     ...sendsOf(step, conflict),
   ]
-  const byCause = groupBy(details, ({ cause }) => cause)
+  const byCause = Map.groupBy(details, ({ cause }) => cause)
   return [...(byCause.get(undefined) ?? []), ...[...byCause].flatMap(([cause, own]) => (cause === undefined ? [] : own))]
 }
 
@@ -77,8 +76,8 @@ function sendsOf(step: Step, { steps, values, violation, timeouts }: Conflict): 
   const isUnsynced = step.endsUnsynced === true && changes.some(({ path }) => isDurable(path))
   const arrivals = new Set(steps.flatMap(({ kind, message }) => (kind === 'deliver' && message !== undefined ? [keyOf(message)] : [])))
   const arrives = (copy: StepMessage): boolean => arrivals.has(keyOf(copy))
-  return [...groupBy(sent, (copy) => (changes.length === 0 ? formatNamedMessage(copy) : copy.type))].flatMap(([text, copies]) => {
-    const receivers = [...groupBy(copies, ({ to }) => to)].map(([to, all]) => (all.some(arrives) ? to : `(${to})`))
+  return [...Map.groupBy(sent, (copy) => (changes.length === 0 ? formatNamedMessage(copy) : copy.type))].flatMap(([text, copies]) => {
+    const receivers = [...Map.groupBy(copies, ({ to }) => to)].map(([to, all]) => (all.some(arrives) ? to : `(${to})`))
     // A message that reaches no other server is often the reason for a later conflict over its value, a timeout or a stuck run.
     const isMissed = !isClient(copies[0]?.to ?? '') && (valuesIn(copies, values).length > 0 || (isAwaited && !copies[0]?.isRoutine))
     const weight = copies.some(arrives) ? (changes.length === 0 || isUnsynced ? 9 : 4.2) : isMissed ? 6.5 : 0

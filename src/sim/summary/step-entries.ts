@@ -6,7 +6,6 @@ import type { Step, StepMessage, StepPart } from '../../events/step-types.ts'
 import { isClient } from '../../protocol/endpoint-ids.ts'
 import { timerCause } from '../../protocol/step-phrases.ts'
 import { formatNamedMessage, isOp } from '../../user-protocol/step-text.ts'
-import { groupBy } from '../../util/group-by.ts'
 import { isObject } from '../../util/schema.ts'
 import { ellipsize, textWidth } from '../../util/text-width.ts'
 import { type Conflict, isNamedIn, isRead } from './conflict.ts'
@@ -81,7 +80,7 @@ export function tellingHandlers(conflict: Conflict, chosen: readonly RankedStep[
 /** In a stuck run, returns the handlers that keep ignoring a message about the conflict. */
 function ignoringHandlers({ violation, ignored, values }: Conflict): Step[] {
   if (violation.isStall !== true) return []
-  return [...groupBy(ignored, ({ step }) => step.text)].flatMap(([text, equal]) =>
+  return [...Map.groupBy(ignored, ({ step }) => step.text)].flatMap(([text, equal]) =>
     equal.length >= MIN_IGNORED && valuesIn(text, values).length > 0 ? (equal[0]?.step ?? []) : [],
   )
 }

@@ -21,7 +21,7 @@ const DASHES = '----'
 export function readTranscript(text: string): readonly Stanza[] {
   const lines = text.replace(/^\uFEFF/, '').split(/\r\n|\r|\n/)
   const stanzas: Stanza[] = []
-  for (let at = 0; at < lines.length; ) {
+  for (let at = 0; at < lines.length;) {
     const before: string[] = []
     while (at < lines.length && isCommentOrBlank(lines[at] ?? '')) before.push(lines[at++] ?? '')
     const commands: { text: string; line: number }[] = []

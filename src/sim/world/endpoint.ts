@@ -1,4 +1,6 @@
 /** A simulated process: the real `NodeCore` and protocol code, with a simulated socket buffer, clock and (for nodes) disk. */
+
+import { crc32 } from 'node:zlib'
 import { assert } from '../../protocol/assert.ts'
 import { clockBugOf } from '../../protocol/logical-clock-bugs.ts'
 import {
@@ -15,7 +17,6 @@ import { NodeCore } from '../../runtime/node/node-core.ts'
 import { countRecords } from '../../runtime/node/wal/format.ts'
 import { recoverStream } from '../../runtime/node/wal/recovery.ts'
 import { socketBufferCost } from '../../runtime/node/wire/send-rate-limiter.ts'
-import { crc32 } from '../../util/io/native-crc32.ts'
 import { receiveAndCheckClock } from '../invariants/lamport-clock-check.ts'
 import type { SimClock } from './clock.ts'
 import { SimDisk } from './disk.ts'

@@ -1,5 +1,5 @@
 /** The trace of a simulated run: a hash over all events, and the most recent human-readable rows. */
-import { crc32 } from '../../util/io/native-crc32.ts'
+import { crc32 } from 'node:zlib'
 
 const TAIL_ROWS = 40
 

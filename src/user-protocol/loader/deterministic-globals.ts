@@ -95,7 +95,7 @@ const COMMON_GLOBALS = {
   File: fileClass(PACKAGE_SOURCES.wallMs),
   ...STRONG_REFERENCES,
   ...Object.fromEntries(Object.entries(navigatorGlobals()).map(([name, value]) => [name, Object.freeze(value)])),
-  // All nodes of a thread would share Node's Web Storage, so it is absent, as before Node 25.
+  // All nodes of a thread would share Node's Web Storage, so it is absent.
   Storage: undefined,
   localStorage: undefined,
   sessionStorage: undefined,

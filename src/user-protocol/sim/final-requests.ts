@@ -203,7 +203,7 @@ export class FinalRequests {
     const { client, acceptsRefusal = true, acceptsCode = () => true, isForRemark = false, atLeastUs = 0 } = options
     const wait = this.beginWait(phase)
     const kinds = new Set<string>()
-    for (let timeoutUs = FIRST_TIMEOUT_US; ; ) {
+    for (let timeoutUs = FIRST_TIMEOUT_US; ;) {
       const request = next()
       const { outcome, code = '' } = phase.tryRequest(request, timeoutUs, client)
       const mayFail = this.#mayFail(request.f) || code === 'differs' || code === 'not-a-number'

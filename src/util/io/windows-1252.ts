@@ -1,15 +1,12 @@
-/** Converts Windows-1252 with its own table. Some Node 20 versions decode it as Latin-1, which loses bullets, dashes and curly quotes. */
+/** Converts between text and Windows-1252, in which every byte is a character. Node has only a decoder. */
 
-/** The characters for bytes 0x80 to 0x9f; the five unassigned bytes map to themselves. Every other byte is as in Latin-1. */
-const HIGH = '€\x81‚ƒ„…†‡ˆ‰Š‹Œ\x8dŽ\x8f\x90‘’“”•–—˜™š›œ\x9džŸ'
-
-export function fromWindows1252(bytes: Buffer): string {
-  return bytes.toString('latin1').replace(/[\x80-\x9f]/g, (control) => HIGH.charAt(control.charCodeAt(0) - 0x80))
+export function fromWindows1252(bytes: Uint8Array): string {
+  return new TextDecoder('windows-1252').decode(bytes)
 }
 
+/** Returns null if the encoding lacks a character of the text. */
 export function toWindows1252(text: string): Buffer | null {
-  const latin1 = text.replace(/[^\0-\x7f\xa0-\xff]/g, (char) =>
-    HIGH.includes(char) ? String.fromCharCode(0x80 + HIGH.indexOf(char)) : '\uffff',
-  )
-  return latin1.includes('\uffff') ? null : Buffer.from(latin1, 'latin1')
+  const characters = fromWindows1252(Uint8Array.from({ length: 256 }, (_, byte) => byte))
+  const bytes = Array.from(text, (character) => characters.indexOf(character))
+  return bytes.includes(-1) ? null : Buffer.from(bytes)
 }

@@ -3,11 +3,7 @@
  * directly follow an HTML line such as `<details>`; otherwise lab commands there would be skipped silently. The content of comments,
  * `<pre>`, `<script>` and the like is still not parsed.
  */
-/// <reference path="./markdown-it.d.ts" />
-import type MarkdownIt from 'markdown-it'
-import ParserBlock from 'markdown-it/lib/parser_block.mjs'
-import htmlBlock from 'markdown-it/lib/rules_block/html_block.mjs'
-import type Token from 'markdown-it/lib/token.mjs'
+import MarkdownIt, { type Token } from 'markdown-it'
 
 /** A Markdown block. `line` is its first line and `end` the line after its last, both from 1. */
 export type MarkdownBlock = { readonly line: number; readonly end: number } & (
@@ -45,13 +41,17 @@ const RAW_HTML_START = /^\s*<(?:[!?]|(?:pre|script|style|textarea)(?:[\s>]|$))/i
 /** Matches an HTML block that has its end marker: a comment, declaration, `<pre>` or the like (CommonMark's block types 1 to 5). */
 const CLOSED_HTML = /^\s*(?:<!(?=--).*-->|<\?.*>|<!\[.*\]\]>|<![a-z].*>|<\w.*<\/(?:pre|script|style|textarea)>)/is
 
-const parser = new ParserBlock()
+const library = new MarkdownIt({ html: true, maxNesting: Number.POSITIVE_INFINITY })
+const parser = library.block
+// The library exports no single rule, so this parser has only the one that is needed.
+const { ruler: htmlRuler } = new MarkdownIt.ParserBlock()
+htmlRuler.enableOnly('html_block')
 parser.ruler.disable('reference')
 parser.ruler.at(
   'html_block',
   (state, line, end, silent) => {
     const text = state.src.slice(state.bMarks[line], state.eMarks[line])
-    return RAW_HTML_START.test(text) && htmlBlock(state, line, end, silent)
+    return RAW_HTML_START.test(text) && htmlRuler.getRules('').some((rule) => rule(state, line, end, silent))
   },
   { alt: ['paragraph', 'reference', 'blockquote'] },
 )
@@ -64,8 +64,6 @@ parser.ruler.before('table', 'too_deep', (state, line) => {
   state.line = line + 1
   return true
 })
-/** A stand-in for a MarkdownIt instance, with only the members that the library's block rules use. */
-const library = { options: { html: true, maxNesting: Number.POSITIVE_INFINITY }, block: parser } as unknown as MarkdownIt
 
 /** Parses lines into Markdown blocks. The lines must not contain line terminators. */
 export function readBlocks(lines: readonly string[]): readonly MarkdownBlock[] {

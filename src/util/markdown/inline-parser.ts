@@ -1,9 +1,5 @@
 /** Parses inline Markdown, and the definitions of reference links. HTML comments are dropped; other HTML and entities stay text. */
-import type MarkdownIt from 'markdown-it'
-import * as helpers from 'markdown-it/lib/helpers/index.mjs'
-import ParserBlock from 'markdown-it/lib/parser_block.mjs'
-import ParserInline from 'markdown-it/lib/parser_inline.mjs'
-import type Token from 'markdown-it/lib/token.mjs'
+import MarkdownIt, { type Token } from 'markdown-it'
 import { leafBlocks, MAX_DEPTH, type MarkdownBlock } from './block-parser.ts'
 
 export type Inline =
@@ -15,35 +11,30 @@ export type Inline =
   | { readonly kind: 'image'; readonly source: string; readonly alt: string }
 
 /** The definitions of a document, such as `[label]: target`, by normalised label. */
-export type References = Record<string, { readonly href: string }>
+export type References = Record<string, { readonly href: string; readonly title: string }>
 
 /** Matches an image's file name up to the end of the destination. It may contain pairs of parentheses, as in `Screenshot (2).png`. */
 const IMAGE_PATH = /^(?:[^\n<>"()]|\([^\n()]*\))+?\.(?:svg|png|jpe?g|gif|webp)(?=\s*(?:[)"']|$))/i
 const MAX_PATH_LENGTH = 300
 
-/** Unlike CommonMark, accepts spaces in the path of an image, as many editors do. */
-const parseLinkDestination: typeof helpers.parseLinkDestination = (text, start, end) => {
-  const strict = helpers.parseLinkDestination(text, start, end)
-  const path = IMAGE_PATH.exec(text.slice(start, Math.min(end, start + MAX_PATH_LENGTH)))?.[0]
-  return path?.includes(' ') ? { ...strict, ok: true, pos: start + path.length, str: path } : strict
-}
-
-const inlineParser = new ParserInline()
-// The build leaves out the tables of entities.
-inlineParser.ruler.disable('entity')
-const definitionParser = new ParserBlock()
-definitionParser.ruler.enableOnly(['reference', 'paragraph'])
-
-/** A stand-in for a MarkdownIt instance, with only the members that these rules use. It keeps addresses as written. */
-const library = {
-  options: { html: true, maxNesting: MAX_DEPTH },
-  inline: inlineParser,
-  block: definitionParser,
-  helpers: { ...helpers, parseLinkDestination },
+/** It keeps addresses as written. */
+const library = Object.assign(new MarkdownIt({ html: true, maxNesting: MAX_DEPTH }), {
   normalizeLink: String,
   normalizeLinkText: String,
   validateLink: () => true,
-} as unknown as MarkdownIt
+})
+const { inline: inlineParser, block: definitionParser, helpers } = library
+// The build leaves out the tables of entities.
+inlineParser.ruler.disable('entity')
+definitionParser.ruler.enableOnly(['reference', 'paragraph'])
+
+const { parseLinkDestination } = helpers
+// Unlike CommonMark, the path of an image may have spaces, as many editors allow.
+helpers.parseLinkDestination = (text, start, end) => {
+  const strict = parseLinkDestination(text, start, end)
+  const path = IMAGE_PATH.exec(text.slice(start, Math.min(end, start + MAX_PATH_LENGTH)))?.[0]
+  return path?.includes(' ') ? { ...strict, ok: true, pos: start + path.length, str: path } : strict
+}
 
 export function readInline(text: string, references: References = {}): readonly Inline[] {
   const tokens: Token[] = []
@@ -80,7 +71,7 @@ function buildTree(tokens: readonly Token[]): readonly Inline[] {
     else if (open.length > MAX_DEPTH) open.push(siblings)
     else {
       const children: Inline[] = []
-      if (token.tag === 'a') siblings.push({ kind: 'link', target: token.attrGet('href') ?? '', children })
+      if (token.tag === 'a') siblings.push({ kind: 'link', target: String(token.attrGet('href')), children })
       else siblings.push({ kind: token.tag as 'strong' | 'em' | 's', mark: token.markup, children })
       open.push(children)
     }
@@ -93,7 +84,7 @@ function leafOf(token: Token): Inline {
     case 'code_inline':
       return { kind: 'code', text: token.content }
     case 'image':
-      return { kind: 'image', source: token.attrGet('src') ?? '', alt: plainText(buildTree(token.children ?? [])) }
+      return { kind: 'image', source: String(token.attrGet('src')), alt: plainText(buildTree(token.children ?? [])) }
     case 'hardbreak':
       return { kind: 'break', text: '\n' }
     case 'softbreak':

@@ -1,5 +1,5 @@
 /** The layouts and menus of a picture that a mode describes. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { hasMainContent } from '../../../src/browser-lab/ui/picture/layout/frame.ts'
 import { seatingOf } from '../../../src/browser-lab/ui/picture/layout/seating.ts'
@@ -11,10 +11,10 @@ import { scene } from './scenes.ts'
 const PHONE = { width: 376, height: 210 }
 const IDS = ['n1', 'n2', 'n3', 'n4', 'n5']
 
-it('keeps the order of the nodes and a key on a ring, however close they are', () => {
+it('keeps the order of the nodes and a key on a ring, however close they are', async () => {
   const positions = fc.uniqueArray(fc.nat(999), { minLength: 6, maxLength: 6 })
   const clockwise = (turns) => Object.keys(turns).sort((a, b) => ((turns[a] - turns.n1 + 3) % 1) - ((turns[b] - turns.n1 + 3) % 1))
-  fc.assert(
+  await fc.assert(
     fc.property(positions, (all) => {
       const ring = Object.fromEntries([...IDS, 'key'].map((name, at) => [name, all[at] / 1000]))
       const seating = seatingOf(scene({ picture: { ring } }), ['c0'], PHONE, 12)
@@ -25,11 +25,11 @@ it('keeps the order of the nodes and a key on a ring, however close they are', (
   )
 })
 
-it('seats each process within the picture, also if a layout omits, repeats or invents some', () => {
+it('seats each process within the picture, also if a layout omits, repeats or invents some', async () => {
   const members = fc.array(fc.constantFrom(...IDS, 'c0', 'n9', 'constructor'))
   const groups = fc.array(fc.record({ name: fc.constant('a'), members }), { maxLength: 3 })
   const ring = members.map((names) => Object.fromEntries(names.map((name) => [name, 0.5])))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.record({ tiers: groups, groups, ring }, { requiredKeys: [] }), (picture) => {
       const { processes } = seatingOf(scene({ picture }), ['c0'], PHONE, 12)
       const inside = [...processes].filter(([, { x, y }]) => x > 0 && x < PHONE.width && y > 0 && y < PHONE.height)

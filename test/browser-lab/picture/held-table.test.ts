@@ -1,5 +1,5 @@
 /** Tests the layout of the items of a process as a table. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { isTable, tableRows } from '../../../src/browser-lab/ui/picture/labels/held-table.ts'
 
@@ -17,10 +17,10 @@ it('counts the columns and the rows that do not fit', () => {
   expect(textsAt(300, 2)).toEqual([['id', 'name', 'country'], ['+2 rows']])
 })
 
-it('lines up the columns within the place', () => {
+it('lines up the columns within the place', async () => {
   const rowOf = (length: number) => fc.array(fc.string({ minLength: 1, maxLength: 14 }), { minLength: length, maxLength: length })
   const tables = fc.integer({ min: 2, max: 12 }).chain((length) => fc.array(rowOf(length), { minLength: 1, maxLength: 9 }))
-  fc.assert(
+  await fc.assert(
     fc.property(tables, fc.integer({ min: 60, max: 500 }), fc.integer({ min: 0, max: 9 }), (table, width, maxRows) => {
       const { rows } = tableRows(itemsOf(table), width, maxRows, 11)
       const widths = rows.map((row) => row.map((cell) => cell.width))

@@ -1,5 +1,5 @@
 /** Tests how labels find room. In Node, a character is 0.6 em wide. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { overlap } from '../../../src/browser-lab/ui/picture/geometry.ts'
 import { itemRows, widthOfItems } from '../../../src/browser-lab/ui/picture/items.ts'
@@ -63,7 +63,7 @@ it('puts the caption of a short link beside its badge', () => {
   expect(Math.abs(x - mark.x)).toBeGreaterThan(60)
 })
 
-it('keeps rows of items within their width, and counts the rest', () => {
+it('keeps rows of items within their width, and counts the rest', async () => {
   const texts = fc.array(fc.stringMatching(/^[a-z]{1,20}$/), { minLength: 1, maxLength: 30 })
   const property = fc.property(texts, fc.integer({ min: 70, max: 300 }), fc.integer({ min: 1, max: 4 }), (items, width, maxRows) => {
     const { rows } = itemRows(items, width, maxRows, 11)
@@ -71,7 +71,7 @@ it('keeps rows of items within their width, and counts the rest', () => {
     expect(rows.filter((row) => widthOfItems(row, 11) > width + 0.01)).toEqual([])
     expect(rows.flat().reduce((sum, { text, classes }) => sum + (classes === 'item more' ? Number(text) : 1), 0)).toBe(items.length)
   })
-  fc.assert(property)
+  await fc.assert(property)
 })
 
 it('names sides by letters, which the nodes carry unless the layout alone tells the sides', () => {

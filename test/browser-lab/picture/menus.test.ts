@@ -1,5 +1,5 @@
 /** Tests the commands that clicks in the picture become, against the lab's parser. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { PictureScene } from '../../../src/browser-lab/messages.ts'
 import { menuOf, partitionCommand, requestCommand, type Subject } from '../../../src/browser-lab/ui/picture/menus/menus.ts'
@@ -61,7 +61,7 @@ describe('links', () => {
     expect(mendCommands(scene({ impairedLinks }), ({ from, to }) => from === 'n1' && to === 'n2')).toEqual(['heal n1 -> n2'])
   })
 
-  it('mends the chosen cuts and no others, whichever links are cut', () => {
+  it('mends the chosen cuts and no others, whichever links are cut', async () => {
     const all = isolation(...ENDPOINTS)
     const namesOf = (links: readonly ImpairedLink[]): Set<string> => new Set(links.map(({ from, to }) => `${from}>${to}`))
     const cutsOf = (command: string): ImpairedLink[] => {
@@ -69,7 +69,7 @@ describe('links', () => {
       expect(parsed(command).name).toBe('heal')
       return command.includes('|') ? cutBetween(left, right) : left.flatMap((from) => right.map((to) => cut(from, to)))
     }
-    fc.assert(
+    await fc.assert(
       fc.property(fc.subarray(all), fc.subarray(nodeIds(5)), fc.subarray(all, { maxLength: 2 }), (cuts, isolated, chosen) => {
         const names = namesOf([...cuts, ...isolation(...isolated)])
         const impairedLinks = all.filter(({ from, to }) => names.has(`${from}>${to}`))

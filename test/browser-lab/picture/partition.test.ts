@@ -1,5 +1,5 @@
 /** Tests how the picture shows a partition and the other faults of links. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { distance } from '../../../src/browser-lab/ui/picture/geometry.ts'
 import { linkCaptions } from '../../../src/browser-lab/ui/picture/labels/link-captions.ts'
@@ -13,7 +13,7 @@ const STAGES = [
   [{ width: 470, height: 590 }, 17],
 ]
 
-it('seats each side in its own column, apart and within the stage', () => {
+it('seats each side in its own column, apart and within the stage', async () => {
   const sidesOfNodes = fc.array(fc.nat(2), { minLength: 2, maxLength: 9 }).filter((sides) => new Set(sides).size > 1)
   const property = fc.property(sidesOfNodes, fc.constantFrom(...STAGES), fc.boolean(), (sideOf, [size, em], hasTiers) => {
     const ids = nodeIds(sideOf.length)
@@ -29,7 +29,7 @@ it('seats each side in its own column, apart and within the stage', () => {
     const idsIn = ({ x, width }) => ids.filter((id) => processes.get(id).x > x && processes.get(id).x < x + width)
     expect(split.sides.map(idsIn)).toEqual(sides)
   })
-  fc.assert(property)
+  await fc.assert(property)
 })
 
 it('puts a client on the only side that it reaches', () => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { defaultChoices, moveOf, offersOf, withChoice } from '../../../src/browser-lab/ui/lesson/move-choices.ts'
 import { menuOf } from '../../../src/browser-lab/ui/picture/menus/menus.ts'
@@ -15,7 +15,7 @@ it.each([
   ['cut NODE -> NODE', 'cut n1 -> n2'],
   ['cut n1 | NODES', 'cut n1 | n2'],
   ['put x {1,2} [via=NODE] &', 'put x 1 &'],
-])('clicks on "%s" give only its moves, and name no node twice', (text, first) => {
+])('clicks on "%s" give only its moves, and name no node twice', async (text, first) => {
   const pattern = parseMovePattern(text)
   expect(moveOf(pattern, defaultChoices(pattern, NODES))).toBe(first)
   const property = fc.property(fc.array(fc.tuple(fc.nat(pattern.parts.length - 1), fc.nat())), (clicks) => {
@@ -32,7 +32,7 @@ it.each([
     expect(matchesMove(pattern, move, 'leader')).toBe(true)
     expect(named).toEqual(pattern.name === 'partition' && !text.includes('rest') ? NODES : [...new Set(named)])
   })
-  fc.assert(property)
+  await fc.assert(property)
 })
 
 it("a node's menu offers only the challenge's moves", () => {

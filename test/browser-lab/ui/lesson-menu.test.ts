@@ -1,6 +1,6 @@
 /** Tests the search and the paths on the bundled lessons. */
 import { readFileSync } from 'node:fs'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { lessonToContinue, type MenuLesson } from '../../../src/browser-lab/menu-lesson.ts'
 import { indexLessons, searchLessons } from '../../../src/browser-lab/ui/header/lesson-search.ts'
@@ -55,13 +55,13 @@ describe('the search', () => {
     expect(search(one)[0]).toBe(search(other)[0])
   })
 
-  it('finds a title in any script, whatever its punctuation', () => {
+  it('finds a title in any script, whatever its punctuation', async () => {
     const titles = fc.tuple(fc.constantFrom('选举', 'Élection', 'выборы'), fc.string({ unit: 'grapheme' }), fc.string())
     const isFound = (parts: string[]): boolean => {
       const title = parts.join(' ')
       return searchLessons(indexLessons([{ ...(LESSONS[0] as MenuLesson), title }], {}), title).length === 1
     }
-    fc.assert(fc.property(titles, isFound))
+    await fc.assert(fc.property(titles, isFound))
   })
 })
 

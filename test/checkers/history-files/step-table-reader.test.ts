@@ -1,5 +1,5 @@
 import { Readable } from 'node:stream'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { checkHistoryBytes } from '../../../src/checkers/history-files/check-file.ts'
 import { historyFileModels } from '../../../src/checkers/history-files/checkers-by-model.ts'
@@ -111,7 +111,7 @@ describe('packed events', () => {
       },
       { requiredKeys: ['process', 'type', 'f', 'value'] },
     )
-    await fc.assert(fc.asyncProperty(fc.array(entry, { maxLength: 6 }), expectSameImport), { numRuns: 25 })
+    await fc.assert(fc.property(fc.array(entry, { maxLength: 6 }), expectSameImport), { numRuns: 25 })
   })
 
   it('span several pages', () =>

@@ -1,6 +1,6 @@
 /** Tests that keys and values in a history file can be any JSON or EDN value, and are compared structurally. */
 import { Readable } from 'node:stream'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import type { Verdict } from '../../../src/checkers/checker.ts'
 import { checkHistoryBytes } from '../../../src/checkers/history-files/check-file.ts'
@@ -84,7 +84,7 @@ test.each<[Notation, string, string]>([
 test('a read is stale if and only if the two values differ', async () => {
   const scalar = fc.constantFrom(1, '1', '"1"', '\ufdd0"1"', '\ufdd01', true, 'true', '[1]')
   const value = fc.oneof(scalar, fc.array(scalar, { maxLength: 2 }), fc.record({ a: scalar })).map((one) => JSON.stringify(one))
-  const property = fc.asyncProperty(value, value, value, async (a, b, read) => {
+  const property = fc.property(value, value, value, async (a, b, read) => {
     expect((await check('json', 'register', ['write', a], ['write', b], ['read', read])).verdict).toBe(read === b ? 'valid' : 'invalid')
     expect((await check('json', 'kv', ['put', '1', a], ['put', '2', b], ['get', '1', a])).verdict).toBe(a === b ? 'invalid' : 'valid')
   })

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { workloadCheckers } from '../../../src/checkers/maelstrom/index.ts'
 import type { WorkloadResult } from '../../../src/checkers/maelstrom/types.ts'
@@ -61,7 +61,7 @@ test('the id checker compares by structure, and reports duplicates and the range
   expect(generate(1, '1').verdict.verdict).toBe('unknown')
 })
 
-test('the counter checker accepts exactly the sums of subsets of the uncertain deltas', () => {
+test('the counter checker accepts exactly the sums of subsets of the uncertain deltas', async () => {
   const property = fc.property(fc.array(fc.integer({ min: -5, max: 4 }), { maxLength: 12 }), (deltas) => {
     const sums = new Set([7])
     for (const delta of deltas) for (const sum of [...sums]) sums.add(sum + delta)
@@ -71,7 +71,7 @@ test('the counter checker accepts exactly the sums of subsets of the uncertain d
     )
     expect(accepted).toEqual([...sums].sort((a, b) => a - b))
   })
-  fc.assert(property, { numRuns: 100 })
+  await fc.assert(property, { numRuns: 100 })
 })
 
 test('the counter checker rejects a final read between two acceptable sums', () => {

@@ -54,7 +54,7 @@ export function historyOf(store: Store, random: Random): HistoryEvent[] {
   }
   runAlone(store.first)
   const late: HistoryEvent[] = []
-  for (let left = random.between(2, store.maxRequests ?? 8); left > 0 || clients.some(({ pending }) => pending !== null); ) {
+  for (let left = random.between(2, store.maxRequests ?? 8); left > 0 || clients.some(({ pending }) => pending !== null);) {
     if (random.chance(0.2)) for (const event of late.splice(0, 1)) apply(event)
     const client = random.pick(clients)
     const { name, process, pending } = client

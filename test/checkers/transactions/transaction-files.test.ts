@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { checkHistoryBytes } from '../../../src/checkers/history-files/check-file.ts'
 import type { ModelOptions } from '../../../src/checkers/history-files/model-options.ts'
@@ -103,7 +103,7 @@ describe('bad input', () => {
   test('arbitrary steps give a verdict or an error that names the line', async () => {
     const value = fc.oneof(fc.nat(3), fc.array(fc.nat(3), { maxLength: 3 }), fc.jsonValue({ maxDepth: 1 }))
     const steps = fc.array(fc.tuple(fc.constantFrom('r', 'r', 'append', 'w'), fc.nat(1), value), { maxLength: 2 })
-    const property = fc.asyncProperty(fc.constantFrom(...TRANSACTION_KINDS), fc.array(steps, { maxLength: 3 }), async (kind, values) => {
+    const property = fc.property(fc.constantFrom(...TRANSACTION_KINDS), fc.array(steps, { maxLength: 3 }), async (kind, values) => {
       const entries = values.flatMap((one) => [invoke(one), { ...invoke(one), type: 'ok' }])
       const result = await checkText(jsonLines(entries), kind).catch((error: unknown) => error)
       if (result instanceof BadHistory) expect(result.line).toBeGreaterThan(0)

@@ -15,7 +15,7 @@ const HONEST = { operations: 20, clients: 4, unknown: 0.15, blind: 0.2, forgets:
 /** Maps each version to all versions that it supersedes, directly or transitively. */
 function dominance({ versions: all }: VersionGraph): Map<string, Set<string>> {
   const over = new Map([...all.values()].map(({ name, over: direct }) => [name, new Set(direct)]))
-  for (let grew = true; grew; ) {
+  for (let grew = true; grew;) {
     grew = false
     for (const older of over.values()) {
       const before = older.size

@@ -2,7 +2,7 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import MarkdownIt from 'markdown-it'
 import { afterAll, describe, expect, it } from 'vitest'
 import type { CliModules } from '../../../src/cli/lazy-modules.ts'
@@ -43,8 +43,8 @@ const OUTPUTS: Readonly<Record<string, (text: string) => string>> = {
 }
 
 describe.each(Object.entries(OUTPUTS))('in %s', (_, output) => {
-  it('no control character remains', () => {
-    fc.assert(fc.property(texts, (text) => !ACTING.test(output(text))))
+  it('no control character remains', async () => {
+    await fc.assert(fc.property(texts, (text) => !ACTING.test(output(text))))
   })
 
   it('legitimate Unicode text is unchanged', () => {
@@ -53,9 +53,9 @@ describe.each(Object.entries(OUTPUTS))('in %s', (_, output) => {
   })
 })
 
-it("an escape shows the character's code, and escaped JSON parses to the same value", () => {
+it("an escape shows the character's code, and escaped JSON parses to the same value", async () => {
   expect(printable('abc\u202edef\x9b')).toBe('abc\\u202edef\\x9b')
-  fc.assert(fc.property(texts, (text) => JSON.parse(escapeJsonControls(JSON.stringify(text))) === text))
+  await fc.assert(fc.property(texts, (text) => JSON.parse(escapeJsonControls(JSON.stringify(text))) === text))
 })
 
 it('an expected answer matches in both escaped and raw form', () => {
@@ -64,10 +64,10 @@ it('an expected answer matches in both escaped and raw form', () => {
   expect(matchAnswer(['a\\u202eb'], stored('ab')).ok).toBe(false)
 })
 
-it('a title in the job summary is rendered as literal text', () => {
+it('a title in the job summary is rendered as literal text', async () => {
   const markdown = new MarkdownIt({ html: true })
   const pieces = ['![a](b)', '[a]', '<img>', '*', '_', '`', '~~', '&amp;', '\\', '|', 'https://a.example', 'www.a.example', 'x']
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.constantFrom(...pieces), { minLength: 1, maxLength: 6 }), (chosen) => {
       const title = chosen.join('')
       const summary = githubStepSummary(run(suite({ title })))
@@ -103,7 +103,7 @@ describe('in GitHub Actions', () => {
 
   it('a failed lab emits no workflow command except its annotation, and data on stdout is preserved', async () => {
     await fc.assert(
-      fc.asyncProperty(texts, fc.constantFrom('--json', '--junit', '--seed'), async (text, flag) => {
+      fc.property(texts, fc.constantFrom('--json', '--junit', '--seed'), async (text, flag) => {
         const { stdout, stderr } = await printed(['run', 'a.md', '--jobs', '2', flag, flag === '--seed' ? '1' : '-'], text)
         expect(commands(stdout + stderr)).toEqual([expect.stringMatching(/^::error file=/)])
         expect(stdout + stderr).not.toMatch(ACTING)

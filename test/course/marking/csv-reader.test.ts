@@ -1,5 +1,5 @@
 import { csvFormatRows } from 'd3-dsv'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { MarksTable } from '../../../src/course/marking/csv/marks-table.ts'
 import { parseMarksCsv } from '../../../src/course/marking/csv/reader.ts'
@@ -55,10 +55,10 @@ test('stray whitespace does not duplicate a row, and a total row is not counted 
   expect(students).toBe(1)
 })
 
-test('arbitrary cells survive a write and read round trip', () => {
+test('arbitrary cells survive a write and read round trip', async () => {
   const cell = fc.string({ unit: fc.constantFrom(...'a ,;"\t\n'), maxLength: 6 })
   const property = fc.property(fc.array(fc.array(cell, { minLength: 2, maxLength: 4 }), { minLength: 1, maxLength: 4 }), (rows) => {
     expect(parseMarksCsv('m.csv', `${HEAD}\n${csvFormatRows(rows)}\n`).rows).toEqual(rows)
   })
-  fc.assert(property, { numRuns: 300 })
+  await fc.assert(property, { numRuns: 300 })
 })

@@ -1,6 +1,6 @@
 /** Marks generated weeks into one table, with a teacher and a spreadsheet between the runs, and compares the totals with a gradebook. */
 import { csvFormat, csvParse } from 'd3-dsv'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { MarksTable } from '../../../src/course/marking/csv/marks-table.ts'
 import { formatPlatformTotals, platformGrades } from '../../../src/course/marking/csv/platform-totals.ts'
@@ -107,8 +107,10 @@ function play(weeks) {
   }
 }
 
-test('totals, their changes and the dropped decisions are those of a gradebook', () => {
-  fc.assert(fc.property(fc.array(fc.array(step, { minLength: 2, maxLength: 8 }), { minLength: 3, maxLength: 8 }), play), { numRuns: 200 })
+test('totals, their changes and the dropped decisions are those of a gradebook', async () => {
+  await fc.assert(fc.property(fc.array(fc.array(step, { minLength: 2, maxLength: 8 }), { minLength: 3, maxLength: 8 }), play), {
+    numRuns: 200,
+  })
 })
 
 test('a known hand-in restores a number, and without one the two names get a warning', () => {

@@ -1,7 +1,7 @@
 /** Tests the files that describe Maelstrom challenges and nodes: the teacher's key, and a student's folder. */
 import { writeFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { findChallengeKey } from '../../../src/course/exercise-lookup.ts'
 import { readGlomersKey, testCommand } from '../../../src/course/marking/nodes/glomers-key.ts'
@@ -57,9 +57,9 @@ test('a missing key is named', () => {
   expect(() => readGlomersKey('nowhere.yml')).toThrow('nowhere.yml: there is no such file')
 })
 
-test('any text is either read or refused with a usage error', () => {
+test('any text is either read or refused with a usage error', async () => {
   const word = fc.constantFrom(...'challenges:|3c:|1:|points:|run:|build:|hidden:|true|2|{|}|,|-|*a|"|\n|\n  |\n    '.split('|'))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(word, { maxLength: 12 }), fc.constantFrom(readGlomersKey, readNodeFile), (words, read) => {
       try {
         read(fileOf(words.join(' ')))

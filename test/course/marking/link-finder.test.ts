@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { linkOf } from '../../../src/browser-lab/run/link.ts'
 import { findLinks } from '../../../src/course/marking/submissions/link-finder.ts'
@@ -17,14 +17,14 @@ const surroundings = [
   (url) => redirectTo(redirectTo(url)),
 ]
 
-it('finds any link exactly once, whatever surrounds it', () => {
+it('finds any link exactly once, whatever surrounds it', async () => {
   const text = fc.oneof(fc.string(), fc.string({ unit: 'grapheme' }))
   const property = fc.property(text, fc.array(text), fc.constantFrom(...surroundings), (lesson, lines, surround) => {
     const inputs = lines.map((line) => ({ type: 'do' as const, atMs: 0, line }))
     const link = linkOf({ setup: { lesson }, inputs, untilMs: 20, origin: { build: '1', hash: '0123456789abcdef' } })
     expect(findLinks(surround(`https://example.org/lab.html#${link}`))).toEqual([link])
   })
-  fc.assert(property, { numRuns: 300 })
+  await fc.assert(property, { numRuns: 300 })
 })
 
 it('leaves a command alone that looks like an encoded link', () => {

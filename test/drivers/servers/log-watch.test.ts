@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test, vi } from 'vitest'
 import { LogWatch } from '../../../src/drivers/servers/process/log-watch.ts'
 import { Findings } from '../../../src/lab/minimise/findings.ts'
@@ -28,8 +28,8 @@ test.each([
   expect(watched([log]).reason).toMatchObject({ line: expect.stringContaining(part), excerpt: log })
 })
 
-test('reads the same however the output is divided', () => {
-  fc.assert(
+test('reads the same however the output is divided', async () => {
+  await fc.assert(
     fc.property(fc.nat(CRASH.length), (at) => {
       const { reason, fatal } = watched([CRASH.slice(0, at), CRASH.slice(at)], ['CRIT*survived', 'survived*CRIT'])
       expect([reason, fatal.length]).toEqual([watched([CRASH]).reason, 1])

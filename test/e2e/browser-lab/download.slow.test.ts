@@ -16,7 +16,7 @@ function downloadAfter(link: string, lines: readonly string[], sceneChange = {})
   return withRun(parseLink(link).setup, async (run) => {
     while (run.lab.scene.observed?.state !== 'healthy') await run.tick()
     for (const line of lines) await give(run, line)
-    for (const untilMs = run.nowMs + 3_000; run.nowMs < untilMs; ) await run.tick()
+    for (const untilMs = run.nowMs + 3_000; run.nowMs < untilMs;) await run.tick()
     const { text } = await labDownloadOf({ ...new Playhead(run).present, scene: { ...run.lab.scene, ...sceneChange } })
     return { text, shown: summariseVerdicts(run.lab.scene) }
   })

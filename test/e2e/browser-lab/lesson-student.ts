@@ -57,7 +57,7 @@ export interface StudentOptions {
 /** Guesses the answers in turn, and solves an exercise as its file does. Stops at the verdict, or at a step that has failed. */
 export async function takeLesson(page: Page, { hand = mouse, skips = true, onCard }: StudentOptions = {}) {
   await page.locator('.lesson-panel :is([data-action], [data-choice])').first().waitFor()
-  for (let guesses = 0, exercises = 0; ; ) {
+  for (let guesses = 0, exercises = 0; ;) {
     const { main, choices, end, name } = await page.evaluate(() => ({
       main: document.querySelector<HTMLElement>('.main-action')?.dataset.action,
       choices: document.querySelectorAll('[data-choice]:enabled').length,

@@ -11,11 +11,11 @@ function launchAs(property: string, value: unknown) {
 }
 
 describe('an unsupported environment gets a one-line error', () => {
-  it.each(['18.20.4', '20.18.3'])('Node %s', (node) => {
+  it.each(['20.19.5', '25.9.0'])('Node %s', (node) => {
     expect(launchAs('versions', { node })).toEqual({
       exitCode: 3,
       stdout: '',
-      stderr: `splitbrain: needs Node 20.19 or newer; this is Node ${node}\n`,
+      stderr: `splitbrain: needs Node 26 or newer; this is Node ${node}\n`,
     })
   })
 

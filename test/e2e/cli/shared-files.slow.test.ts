@@ -4,7 +4,7 @@
  */
 import { cpSync, readdirSync, readFileSync, realpathSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { stringify } from 'yaml'
 import { unpacked } from '../../report/packed-data.ts'
@@ -26,9 +26,9 @@ const GIVEN = [
   'expected',
 ] as const
 const NAMES = [...SAID, ...GIVEN]
-const [drawn] = fc.sample(fc.uniqueArray(fc.stringMatching(/^[b-z]{10}$/), { minLength: NAMES.length, maxLength: NAMES.length }), {
+const [drawn] = await fc.sample(fc.uniqueArray(fc.stringMatching(/^[b-z]{10}$/), { minLength: NAMES.length, maxLength: NAMES.length }), {
   numRuns: 1,
-  unbiased: true,
+  plugins: [fc.unbiased()],
 })
 const words = Object.fromEntries(NAMES.map((name, at) => [name, drawn[at]]))
 const env = { ...process.env, PASSED: words.passed, SPELLED: words.spelled, INHERITED: words.inherited }

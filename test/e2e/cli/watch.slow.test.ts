@@ -25,7 +25,7 @@ function watch(line, cwd, env = process.env) {
   const child = start(process.execPath, [COMMAND, ...line.split(' ')], { cwd, env })
   onTestFinished(async () => {
     child.kill()
-    await child
+    await child.result
   })
   let output = ''
   let runs = 0
@@ -159,7 +159,7 @@ for (const [signal, code] of Object.entries({ SIGKILL: undefined, SIGINT: 130, S
     await nodeStarts(marked)
     child.kill(signal)
     await expectNoProcess(marked)
-    expect((await child).exitCode).toBe(code)
+    expect((await child.result).exitCode).toBe(code)
   })
 
 test('a closed terminal leaves no process', DEEP, async () => {

@@ -1,5 +1,5 @@
 /** Generates plans of labs. Every fault and setting is one under which the mode keeps its guarantees. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { type EarlyClaim, earlyClaims } from './early-claims.ts'
 import { isAskedByNode, type ModeName, profileOf } from './mode-profiles.ts'
 

@@ -1,5 +1,5 @@
 /** Generates a change, and a claim right after it that the change has left something as it was. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { loadMode } from '../../../src/modes/load-mode.ts'
 import type { Mode, SubjectSpec } from '../../../src/protocol/mode.ts'
 import { liveChecksOf } from '../../../src/protocol/mode-checks.ts'

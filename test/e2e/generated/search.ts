@@ -1,5 +1,5 @@
 /** Makes a lab from each seed, checks the properties, and shrinks a lab that violates one. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { type LabPlan, labPlans } from './arbitraries.ts'
 import { writeLab } from './lab-text.ts'
 import { type ModeName, PROFILES } from './mode-profiles.ts'
@@ -22,12 +22,13 @@ function plansOf(seed: number, family = labPlans): fc.Arbitrary<LabPlan> {
   return family(mode, sizes[seed % sizes.length] as number)
 }
 
-/** With equal parameters, `fc.sample` and `fc.check` begin with the same plan. */
-const parametersOf = (seed: number) => ({ seed, numRuns: 1, unbiased: true })
+/** With equal parameters, `fc.sample` and `fc.assert` begin with the same plan. */
+const parametersOf = (seed: number) => ({ seed, numRuns: 1, plugins: [fc.unbiased()] })
 
 /** Runs the labs of all the seeds in one command. */
 export async function findingsOf(seeds: readonly number[], timing = 1, family = labPlans): Promise<Finding[]> {
-  const labs = seeds.flatMap((seed) => fc.sample(plansOf(seed, family), parametersOf(seed)).map((plan) => writeLab(`seed-${seed}`, plan)))
+  const plans = await Promise.all(seeds.map((seed) => fc.sample(plansOf(seed, family), parametersOf(seed))))
+  const labs = plans.flat().map((plan, index) => writeLab(`seed-${seeds[index]}`, plan))
   const runs = await runLabs(labs, timing)
   const all: Finding[] = []
   for (const [index, run] of runs.entries())
@@ -57,14 +58,15 @@ export async function shrink(finding: Finding, limitMs: number): Promise<Finding
   const wanted = finding.violations[0]?.property
   const endMs = Date.now() + limitMs
   let smallest = finding
-  const holds = fc.asyncProperty(plansOf(seed), async (plan) => {
+  const holds = fc.property(plansOf(seed), async (plan) => {
     if (Date.now() > endMs) return true
     const lab = writeLab(`seed-${seed}`, plan)
     const violations = (await runLabs([lab], timing)).flatMap(violationsOf).filter(({ property }) => property === wanted)
     if (violations.length > 0) smallest = { seed, timing, violations, labText: lab.text }
     return violations.length === 0
   })
-  await fc.check(holds, parametersOf(seed))
+  // The default plugin would throw for the violation that is being shrunk.
+  await fc.assert(holds, { ...parametersOf(seed), noDefaultPlugins: true })
   return smallest
 }
 

@@ -31,7 +31,7 @@ async function startSession(dir: string, flags: readonly string[]): Promise<Sess
   const output = createInterface({ input: child.stdout })[Symbol.asyncIterator]()
   const type = async (...lines: readonly string[]): Promise<void> => {
     child.stdin.write(`${lines.join('\n')}\n`)
-    for (let count = 0; count < lines.length; ) {
+    for (let count = 0; count < lines.length;) {
       const { value } = await output.next()
       if (value !== undefined && /^(#|\s|$)/.test(value)) continue
       expect(value).toMatch(/^ok/)

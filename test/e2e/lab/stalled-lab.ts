@@ -61,7 +61,7 @@ export async function runStalled({ front, steps, stallMs, runMs, signal = 'SIGST
   const run = execa('bash', ['-c', AS_JOB, 'bash', ...command], { cwd, reject: false, detached: true, all: true })
   const pidFile = join(cwd, 'pid')
   const readPid = () => existsSync(pidFile) && Number(readFileSync(pidFile, 'utf8'))
-  await whenTrue(() => readPid() || run.exitCode !== null)
+  await whenTrue(() => readPid() || run.nodeChildProcess.exitCode !== null)
   const pid = readPid()
   if (!pid) throw new Error(`the lab ended before its stall:\n${(await run).all}`)
   // This wait is the injected fault.

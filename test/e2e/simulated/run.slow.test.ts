@@ -146,7 +146,7 @@ test('ctrl-C ends a busy run', async () => {
   })
   await eventually(() => expect(out).toContain('wait 50m'))
   child.kill('SIGINT')
-  expect((await child).exitCode).toBe(130)
+  expect((await child.result).exitCode).toBe(130)
 })
 
 test('the prompt runs simulated, and a later run resumes its data', async () => {

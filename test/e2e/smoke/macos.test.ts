@@ -28,7 +28,7 @@ describe.runIf(process.platform === 'darwin' || process.env.SPLITBRAIN_IMITATE_M
     expect(await runBuilt(['top', '--once', '--wait'], '', cwd, envOn('campus'))).toMatchObject({ code: 0 })
     expect((await resume()).err).toContain('still running')
     lab.kill('SIGKILL')
-    await lab
+    await lab.result
     expect(await resume()).toMatchObject({ code: 0, out: expect.stringContaining('Oslo') })
   })
 

@@ -175,7 +175,7 @@ const SUITES = {
       const lab = start(process.execPath, [COMMAND, '--nodes', '1'], { cwd, env, stdio: ['pipe', 'ignore', 'ignore'] })
       onTestFinished(async () => {
         lab.stdin.end()
-        await lab
+        await lab.result
       })
       const session = await onTerminal(cwd, 'top', '--wait')
       await session.sees(/● healthy/)

@@ -1,15 +1,12 @@
 /** Drives Node's inspector as a debugger does, against the built command. */
 
 import { spawn } from 'node:child_process'
-import { type EventEmitter, once } from 'node:events'
-import { createRequire } from 'node:module'
+import { once } from 'node:events'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { expect, it, onTestFinished } from 'vitest'
 import { folderWith } from '../../user-protocol/loader/protocol-files.ts'
 
-/** Node 20 has no WebSocket client. This one is installed with Ink. */
-const WebSocket: new (url: string) => EventEmitter & { send(text: string): void; close(): void } = createRequire(import.meta.url)('ws')
 const COMMAND = join(import.meta.dirname, '../../../bin/splitbrain.js')
 
 const FILES = {
@@ -115,7 +112,7 @@ async function runWithBreakpoints(args: readonly string[], breakpoints: readonly
 
   const main = new Session((text) => socket.send(text))
   const workers = new Map<string, Session>()
-  socket.on('message', (data) => main.receive(String(data)))
+  socket.addEventListener('message', ({ data }) => main.receive(String(data)))
   await main.call('NodeWorker.enable', { waitForDebuggerOnStart: true })
   await main.call('NodeRuntime.notifyWhenWaitingForDisconnect', { enabled: true })
   await attach(main, 'main', (method, { sessionId, message } = {}) => {

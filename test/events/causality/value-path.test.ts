@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { messagesOfOperation } from '../../../src/events/causality/operation-messages.ts'
 import { mentions, type TracedMessage } from '../../../src/events/causality/traced-message.ts'
@@ -65,13 +65,13 @@ it("selects an operation's messages, and not those of another key or client", ()
   expect(messages.map((one) => related.get(one) ?? '-').join(' ')).toBe('value detour client - value - answer - client')
 })
 
-it('parses any start of a body, and invents no field', () => {
+it('parses any start of a body, and invents no field', async () => {
   expect(parseCutBody('{"a":"x,}","b":[1,{"c":2,"d":"long…')).toEqual({ a: 'x,}', b: [1, { c: 2 }], '…': 'cut short' })
   const property = fc.property(fc.dictionary(fc.string(), fc.jsonValue({ maxDepth: 2 })), fc.nat(80), (body, length) => {
     const fields = Object.keys(parseCutBody(`${JSON.stringify(body).slice(0, length)}…`))
     expect([...Object.keys(body), '…']).toEqual(expect.arrayContaining(fields))
   })
-  fc.assert(property, { numRuns: 100 })
+  await fc.assert(property, { numRuns: 100 })
 })
 
 it('finds a request that left just before the history stamped its invocation', () => {

@@ -1,6 +1,6 @@
 import { Readable } from 'node:stream'
 import { gzipSync } from 'node:zlib'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { importHistory } from '../../../src/history/formats/history-importer.ts'
 import { SLOW } from '../../quick-tier.ts'
@@ -206,7 +206,7 @@ describe('order', () => {
       })
     })
     await fc.assert(
-      fc.asyncProperty(history, fc.shuffledSubarray([0, 1, 2, 3], { minLength: 4 }), async (entries, clients) => {
+      fc.property(history, fc.shuffledSubarray([0, 1, 2, 3], { minLength: 4 }), async (entries, clients) => {
         const joined = clients.flatMap((client) => entries.filter(({ process }) => process === client))
         expect((await order(joined)).order).toEqual((await order(entries)).order)
       }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { BadHistory } from '../../../src/history/bad-history-error.ts'
 import { toPlainJson } from '../../../src/history/formats/syntax/edn-values.ts'
@@ -23,8 +23,8 @@ const { value } = fc.letrec<{ value: unknown }>((tie) => ({
 }))
 
 describe('values', () => {
-  test('JSON parses to the same value as with JSON.parse', () => {
-    fc.assert(
+  test('JSON parses to the same value as with JSON.parse', async () => {
+    await fc.assert(
       fc.property(value, fc.constantFrom(0, 2), (given, indent) => {
         const text = JSON.stringify(given, null, indent)
         expect(read(text, 'json')).toEqual(JSON.parse(text))
@@ -33,8 +33,8 @@ describe('values', () => {
     )
   })
 
-  test('printed EDN round-trips', () => {
-    fc.assert(
+  test('printed EDN round-trips', async () => {
+    await fc.assert(
       fc.property(value, (given) => {
         expect(read(edn(given), 'edn')).toEqual(given)
       }),
@@ -49,9 +49,9 @@ describe('values', () => {
     expect(toPlainJson(read(whole, 'edn'))).toEqual({ process: 0, type: ':ok', value: ['a\nå', [1, 2], '\\}', null] })
   })
 
-  test('arbitrary input yields a value, Unfinished or a format error', () => {
+  test('arbitrary input yields a value, Unfinished or a format error', async () => {
     const signs = fc.string({ unit: fc.constantFrom(...'[](){}#_"\\:;,^\'/ \n01.eN-x~@`'), maxLength: 30 })
-    fc.assert(
+    await fc.assert(
       fc.property(signs, fc.constantFrom<HistoryDialect>('json', 'edn'), (text, dialect) => {
         try {
           new JsonEdnReader(text, dialect).value()
@@ -81,9 +81,9 @@ describe('values', () => {
 })
 
 describe('numbers', () => {
-  test('two different numbers stay different', () => {
+  test('two different numbers stay different', async () => {
     const digits = fc.tuple(fc.bigInt({ min: -(10n ** 30n), max: 10n ** 30n }), fc.bigInt({ min: -5n, max: 5n }))
-    fc.assert(
+    await fc.assert(
       fc.property(digits, ([one, step]) => {
         expect(String(parseExactNumber(String(one))) === String(parseExactNumber(String(one + step)))).toBe(step === 0n)
       }),
@@ -91,8 +91,8 @@ describe('numbers', () => {
     )
   })
 
-  test('a number that JavaScript represents exactly parses as a number, in any notation', () => {
-    fc.assert(
+  test('a number that JavaScript represents exactly parses as a number, in any notation', async () => {
+    await fc.assert(
       fc.property(fc.double({ noNaN: true, noDefaultInfinity: true, min: -(2 ** 53), max: 2 ** 53 }), (given) => {
         fc.pre(Number.isSafeInteger(given) || !Number.isInteger(given))
         expect(parseExactNumber(JSON.stringify(given))).toBe(given === 0 ? 0 : given)
@@ -118,7 +118,7 @@ describe('a stream of entries', () => {
     return { found, rest: stream.end() }
   }
 
-  test('entries and line numbers do not depend on chunk boundaries', () => {
+  test('entries and line numbers do not depend on chunk boundaries', async () => {
     const text = '; two\n[{:a 1}\n #_ {:b 2}\n\n {:c "}\n"}]\n{:d 4} ; more'
     const whole = entries([text], 'edn')
     expect(whole).toEqual({
@@ -129,7 +129,7 @@ describe('a stream of entries', () => {
       ],
       rest: { cut: null, open: false },
     })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.nat(text.length), { maxLength: 6 }), (cuts) => {
         const ends = [0, ...cuts.sort((a, b) => a - b), text.length]
         expect(
@@ -153,11 +153,11 @@ describe('a stream of entries', () => {
   })
 })
 
-test('lists of integers are read alike whatever their digits, separators and neighbours', () => {
+test('lists of integers are read alike whatever their digits, separators and neighbours', async () => {
   const element = fc.oneof(fc.nat(300), fc.maxSafeInteger(), fc.constantFrom(1.5, 999_999_999, 1_000_000_000, 'a'), fc.array(fc.nat(9)))
   const property = fc.property(fc.array(element), fc.constantFrom(' ', ',', ', ', '\n'), (list, separator) => {
     const text = JSON.stringify(list).replaceAll(',', separator)
     expect(new JsonEdnReader(`${text}\n`, 'edn').value()).toEqual(list)
   })
-  fc.assert(property)
+  await fc.assert(property)
 })

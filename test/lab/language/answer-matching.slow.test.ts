@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { expectedLinesOf, matchAnswer } from '../../../src/lab/language/answers/answer-matching.ts'
 import { eitherOf } from '../../../src/lab/language/answers/expected-line.ts'
@@ -41,9 +41,9 @@ describe('an expected answer', () => {
     expect(await accepts([...Array(200).fill('*'), 'line 999'], lines)).toBe(true)
   })
 
-  it('matches lines as a regular expression does', () => {
+  it('matches lines as a regular expression does', async () => {
     const lines = (...words: string[]) => fc.array(fc.constantFrom(...words), { minLength: 1, maxLength: 7 })
-    fc.assert(
+    await fc.assert(
       fc.property(lines('a', 'b', '*'), lines('a', 'b'), (expected, actual) => {
         const reference = new RegExp(`^${expected.join('').replaceAll('*', '.+')}$`)
         expect(matchAnswer(expected, prose(actual)).ok).toBe(reference.test(actual.join('')))
@@ -153,7 +153,7 @@ describe('a value', () => {
     ['append', (value: string) => printed('append', { status: 'ok', value })],
   ])('of %s matches its own expected line, and never that of another value', async (_, answerOf) => {
     await fc.assert(
-      fc.asyncProperty(pair, async ([a, b]) => {
+      fc.property(pair, async ([a, b]) => {
         for (const [one, other] of [
           [a, b],
           [b, a],

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { parseLine } from '../../../src/lab/language/parser/command-parser.ts'
 import { labContext } from '../../../src/lab/suites/lab-loader.ts'
@@ -33,12 +33,12 @@ describe('exec', () => {
     expect(parseLine('exec true', await contextOf('raft'))).toMatchObject({ error: { message: expect.stringContaining('real servers') } })
   })
 
-  it('keeps any text in single quotes', () => {
+  it('keeps any text in single quotes', async () => {
     const texts = fc.string({ unit: fc.constantFrom(...'a "\\#&|$(“”\u00a0=') })
     const keeps = (text: string): void => {
       expect(parseLine(`exec echo '${text}'`, redis)).toMatchObject({ command: { script: `echo '${text}'`, background: false } })
     }
-    fc.assert(fc.property(texts, keeps), { numRuns: 50 })
+    await fc.assert(fc.property(texts, keeps), { numRuns: 50 })
   })
 })
 

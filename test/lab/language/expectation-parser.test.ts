@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { Expectation } from '../../../src/lab/language/command-ast.ts'
 import type { LanguageContext } from '../../../src/lab/language/parse-context.ts'
@@ -152,22 +152,22 @@ describe('compare', () => {
     expect(compareValues('n3', '=', '3')).toBe(false)
   })
 
-  it('two different stored values are never equal', () => {
+  it('two different stored values are never equal', async () => {
     const value = fc.string({ unit: fc.constantFrom(...'n03.-+ \u00a0\u200bo\u0308\u00f6'), maxLength: 3 })
-    fc.assert(
+    await fc.assert(
       fc.property(value, value, (a, b) => compareValues(a, '=', b, { isLiteral: true }) === (a === b)),
       { numRuns: 5_000 },
     )
   })
 
-  it('exactly one of = and != holds, and for numbers exactly one of <, = and >', () => {
+  it('exactly one of = and != holds, and for numbers exactly one of <, = and >', async () => {
     const value = fc.oneof(fc.string({ maxLength: 4 }), fc.integer().map(String), fc.constant(null))
-    fc.assert(
+    await fc.assert(
       fc.property(value, value, (a, b) => {
         expect(compareValues(a, '=', b)).toBe(!compareValues(a, '!=', b))
       }),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer(), fc.integer(), (a, b) => {
         expect([compareValues(a, '<', b), compareValues(a, '=', b), compareValues(a, '>', b)].filter(Boolean)).toHaveLength(1)
         expect(compareValues(a, '<=', b)).toBe(!compareValues(a, '>', b))

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { isLabText, parseLab } from '../../../src/lab/language/lab-file/lab-file-parser.ts'
 import { describeLabProblem, type ParsedLab } from '../../../src/lab/language/lab-file/lab-file-types.ts'
@@ -291,7 +291,7 @@ describe('lab file errors are reported with their line numbers', () => {
     ])
   })
 
-  it('never throws on arbitrary text', () => {
+  it('never throws on arbitrary text', async () => {
     const line = fc.constantFrom(
       '---',
       'mode: raft',
@@ -315,7 +315,7 @@ describe('lab file errors are reported with their line numbers', () => {
       '<<: *a',
     )
     const start = fc.constantFrom('', '---\n', '---\nmode: raft\n---\n')
-    fc.assert(
+    await fc.assert(
       fc.property(start, fc.array(fc.oneof(line, fc.string({ maxLength: 20 })), { maxLength: 14 }), (head, lines) => {
         const result = parseLab(head + lines.join('\n'), 'a.md', context)
         for (const problem of result.ok ? [] : result.problems) {
@@ -403,19 +403,19 @@ describe('hand-written front matter', () => {
       expect(isLabText(text)).toBe(false)
   })
 
-  it('arbitrary front matter never makes the parser throw, and titles are read verbatim', () => {
+  it('arbitrary front matter never makes the parser throw, and titles are read verbatim', async () => {
     const line = fc.oneof(
       fc.constantFrom('mode: raft', 'title: ', 'nodes: 3', '  x: 1', '- a', '{', ']', '"', '|', '\t', '---', 'a: &b *b'),
       fc.string({ maxLength: 8 }),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(line, { maxLength: 8 }), (lines) => {
         expect(parseLab(['---', ...lines, '---', rest].join('\n'), 'a.md', context)).toHaveProperty('ok')
       }),
       { numRuns: 500 },
     )
     const title = fc.string({ minLength: 1, maxLength: 20 }).filter((text) => /^[^\s"'[{|>#]([^#]*[^\s#])?$/.test(text))
-    fc.assert(
+    await fc.assert(
       fc.property(title, (text) => {
         expect(lab(`${front('mode: raft', `title: ${text}`)}${rest}`).title).toBe(text)
       }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { parseLine } from '../../../src/lab/language/parser/command-parser.ts'
 import { quickOr } from '../../quick-tier.ts'
@@ -91,14 +91,14 @@ test('a command for another terminal is written as the host says, with its whole
   expect(result).toMatchObject({ error: { message: expect.stringContaining(`${program} top`) } })
 })
 
-test('any way to say a fault on a node gets a line that parses, with that node and duration', () => {
+test('any way to say a fault on a node gets a line that parses, with that node and duration', async () => {
   const guesses = fc.record({
     prefix: fc.constantFrom('', 'docker ', 'after 1s '),
     verb: fc.constantFrom('kill', 'crash', 'stop', 'pause', 'sleep', 'isolate', 'block', 'cut', 'partition', 'hold', 'Kill', 'isolat'),
     node: fc.constantFrom('n2', 'N2', 'node2', 'node n2'),
     duration: fc.constantFrom('for=5s', 'for 5s', '5s', 'for=5', 'duration=5s', '--for=5s', 'for 5 seconds'),
   })
-  fc.assert(
+  await fc.assert(
     fc.property(guesses, ({ prefix, verb, node, duration }) => {
       const line = `${prefix}${verb} ${node} ${duration}`
       const command = parsed(parseLine(line, five).ok ? line : (suggestionFor(line) ?? line))
@@ -109,9 +109,9 @@ test('any way to say a fault on a node gets a line that parses, with that node a
   )
 })
 
-test('a suggested partition parses, and has "rest" only if a node is left', () => {
+test('a suggested partition parses, and has "rest" only if a node is left', async () => {
   const nodes = fc.array(fc.tuple(fc.constantFrom(' ', ',', ', '), fc.integer({ min: 1, max: 5 })), { maxLength: 6 })
-  fc.assert(
+  await fc.assert(
     fc.property(nodes, (more) => {
       const suggestion = suggestionFor(`partition n1${more.map(([separator, node]) => `${separator}n${node}`).join('')}`) ?? ''
       expect(parsed(suggestion).name).toBe('partition')

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { parseLab } from '../../../src/lab/language/lab-file/lab-file-parser.ts'
 import { formatConfiguration, parseMatrix } from '../../../src/lab/language/lab-file/matrix.ts'
@@ -12,20 +12,20 @@ function parse(front: string, overrides?: ConfigurationOverrides, block = 'lab\n
   return parsed.ok ? parsed.lab.runs.map((run) => run.configuration?.name) : parsed.problems.map(({ message }) => message).join('\n')
 }
 
-test("a configuration's name parses to that configuration", () => {
+test("a configuration's name parses to that configuration", async () => {
   const property = fc.property(text, text, (mode, value) => {
     const settings = [{ name: 'r', value }]
     expect(parseMatrix(formatConfiguration(mode, settings))).toEqual({ ok: true, value: [{ mode, settings }] })
   })
-  fc.assert(property, { numRuns: 500 })
+  await fc.assert(property, { numRuns: 500 })
 })
 
-test('any text gives configurations or an error', () => {
+test('any text gives configurations or an error', async () => {
   const property = fc.property(text, (matrix) => {
     const parsed = parseMatrix(matrix)
     return !parsed.ok || parsed.value.length > 0
   })
-  fc.assert(property, { numRuns: 500 })
+  await fc.assert(property, { numRuns: 500 })
 })
 
 test.each([';', 'r=', 'r=1, 2', 'r=1,w=2', 'r=1 r=2', 'raft dynamo', 'r="1', [...'abcdefghi'].map((name) => `${name}=1,2`).join(' ')])(

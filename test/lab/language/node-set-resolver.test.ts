@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { SetExpr, SetItem } from '../../../src/lab/language/command-ast.ts'
 import { helpFor } from '../../../src/lab/language/help-text.ts'
@@ -198,7 +198,7 @@ describe('a set of arbitrary items', () => {
     key.map((key): Written => [`homes(${quote(key)})`, { kind: 'homes', key }]),
   )
 
-  it('parses to its items, in order', () => {
+  it('parses to its items, in order', async () => {
     const mode = {
       ...inDynamo.mode,
       topology: {
@@ -206,7 +206,7 @@ describe('a set of arbitrary items', () => {
         ...(five.mode.topology?.leaderLabels !== undefined && { leaderLabels: five.mode.topology?.leaderLabels }),
       },
     }
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(item, { minLength: 1, maxLength: 6 }), (written) => {
         const line = `log ${written.map(([text]) => text).join(' ')}`
         expect(parsed(line, { mode })).toMatchObject({ nodes: { items: written.map(([, item]) => item) } })

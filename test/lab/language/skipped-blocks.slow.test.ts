@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { todoFences } from '../../../src/course/marking/exercise-block-finder.ts'
 import { parseLab } from '../../../src/lab/language/lab-file/lab-file-parser.ts'
@@ -89,7 +89,7 @@ it.each([
   expect(findSkippedBlocks(HEAD + rest)).toEqual([])
 })
 
-it('in any surrounding Markdown a block runs, the lab is rejected, or a note gives its line', () => {
+it('in any surrounding Markdown a block runs, the lab is rejected, or a note gives its line', async () => {
   const markers = fc.array(fc.constantFrom('- ', '> ', '1. ', '+ '), { maxLength: 45, size: 'max' })
   // The list omits closing `-->` and closing long fences: a block enclosed in a comment or fence is disabled on purpose.
   const slips = [
@@ -112,7 +112,7 @@ it('in any surrounding Markdown a block runs, the lab is rejected, or a note giv
   const around = fc.tuple(fc.oneof(fc.constant([]), markers), fc.constantFrom(...slips)).map(([all, text]) => inside(all, text))
   const margin = fc.oneof(fc.constant([]), markers, fc.constantFrom(['  '], ['    '], ['      ']))
   const seen = { run: 0, refused: 0, noted: 0 }
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(around, { maxLength: 3 }), margin, fc.array(around, { maxLength: 2 }), (above, own, below) => {
       const rest = [...above, inside(own, BLOCK), ...below].join('\n')
       const { runs, problems } = outcome(rest)

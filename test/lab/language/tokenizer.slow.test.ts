@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { parseLine } from '../../../src/lab/language/parser/command-parser.ts'
 import { tryParse } from '../../../src/lab/language/parser/parse-errors.ts'
@@ -56,8 +56,8 @@ describe('tokenizing a line', () => {
     expect(tryParse(() => tokenize(line))).toEqual({ ok: false, error: { column, message } })
   })
 
-  it('any quoted text round-trips through the tokenizer', () => {
-    fc.assert(
+  it('any quoted text round-trips through the tokenizer', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: codePoint }), (text) => {
         for (const written of [quote(text), quoteIfNeeded(text)]) {
           const { tokens } = tokenize(`put ${written} x`)
@@ -82,7 +82,7 @@ describe('tokenizing a line', () => {
     }
   })
 
-  it('the parser never throws on arbitrary text', () => {
+  it('the parser never throws on arbitrary text', async () => {
     const words = fc.constantFrom(
       'put',
       'kill',
@@ -117,7 +117,7 @@ describe('tokenizing a line', () => {
       fc.array(words, { maxLength: 12 }).map((all) => all.join(' ')),
       fc.array(words, { maxLength: 12 }).map((all) => all.join('')),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(lines, (line) => {
         for (const context of [five, inDynamo]) {
           const result = parseLine(line, context)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { checkCatalog } from '../../../src/checkers/catalog.ts'
 import { commandsOf } from '../../../src/lab/language/commands/command-table.ts'
@@ -93,9 +93,9 @@ test('completion offers the levels of the mode, further keys of total, and varia
   expect(offered('get alice at=', sharded)).toEqual(['$t'])
 })
 
-test('any list of steps parses to the same steps', () => {
+test('any list of steps parses to the same steps', async () => {
   const step = fc.oneof(fc.tuple(fc.constant('r'), fc.nat(), fc.constant(null)), fc.tuple(fc.constant('append'), fc.nat(), fc.nat()))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { minLength: 1 }), (data) => {
       expect(parse(`txn ${data.flat().join(' ')}`)).toMatchObject({ data })
     }),

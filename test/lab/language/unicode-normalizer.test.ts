@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { matchAnswer } from '../../../src/lab/language/answers/answer-matching.ts'
 import { quoteIfNeeded } from '../../../src/lab/language/parser/tokenizer.ts'
@@ -96,12 +96,12 @@ describe('typographic and invisible Unicode characters', () => {
     expect(refused(line)).toBe(message)
   })
 
-  it('an ASCII line is unchanged, and normalisation is idempotent', () => {
-    fc.assert(
+  it('an ASCII line is unchanged, and normalisation is idempotent', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'grapheme-ascii' }), (text) => normalizeLine(`put ${text}`).text === `put ${text}`),
       RUNS,
     )
-    fc.assert(
+    await fc.assert(
       fc.property(fc.string({ unit: codePoint }), (text) => {
         const once = normalizeLine(text).text
         expect(normalizeLine(`put ${once}`).text).toBe(`put ${once}`)
@@ -110,14 +110,14 @@ describe('typographic and invisible Unicode characters', () => {
     )
   })
 
-  it('any well-formed text can be a value, quoted or as the lab prints it', () => {
+  it('any well-formed text can be a value, quoted or as the lab prints it', async () => {
     const hard = fc.string({
       unit: fc.oneof(
         fc.constantFrom(...BLANKS, ...UNSEEN, ...'“”„«»＂❯>$"\\#＝=–→ab '),
         fc.string({ minLength: 1, maxLength: 1, unit: codePoint }),
       ),
     })
-    fc.assert(
+    await fc.assert(
       fc.property(hard, (text) => {
         if (!text.isWellFormed()) return
         expect(parsed(`put k ${quote(text)}`)).toMatchObject({ value: text })

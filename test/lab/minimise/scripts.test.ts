@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { checkCatalog } from '../../../src/checkers/catalog.ts'
 import { partsOf, printCommand } from '../../../src/lab/language/command-parts.ts'
@@ -42,10 +42,10 @@ const OVERLAPPING = [
   ...['disk n1 n2 slow=50ms', 'sleep n3', 'disk n1 n2 ok', 'wake n3', 'link n1 | n2 loss=5%', 'link n1 | n2 loss=0%', 'kill n5', 'recover'],
 ]
 
-it('never has faults in force together that the original had not', () => {
+it('never has faults in force together that the original had not', async () => {
   const original = scriptOf(OVERLAPPING)
   const statesOf = ({ steps }) => steps.map((_, at) => faultsInForce(steps.slice(0, at + 1)).map(({ id }) => id))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.subarray(removableSteps(original)), (removed) => {
       const reduced = without(original, removed)
       for (const script of [reduced, ...removeLastRepairs(reduced), ...spareProcesses(reduced)]) {
@@ -168,7 +168,7 @@ it('repeats the only fault of a load until the check is violated', () => {
   for (const line of lines) expect(parseLine(line, { mode: cluster.mode, checkers }).ok, line).toBe(true)
 })
 
-it('prints each command that it has taken apart as an equal one', () => {
+it('prints each command that it has taken apart as an equal one', async () => {
   const side = (ids) => fc.subarray(ids, { minLength: 1 }).chain((chosen) => fc.constantFrom(' ', ',', ', ').map((gap) => chosen.join(gap)))
   const [left, right] = [side(['n1', 'n2', 'follower']), side(['n3', 'n4', 'c1', 'l2'])]
   const text = fc.oneof(fc.constantFrom('n1', 'c2', 'a=b', '|', '&'), fc.string()).map((word) => JSON.stringify(word))
@@ -181,7 +181,7 @@ it('prints each command that it has taken apart as an equal one', () => {
   )
   const meaningOf = (command) => JSON.stringify(command, (name, value) => (name === 'text' || name === 'column' ? undefined : value))
   const parse = (source) => parseLine(source, { mode: cluster.mode })
-  fc.assert(
+  await fc.assert(
     fc.property(line, (words) => {
       const parsed = parse(words.join(' '))
       fc.pre(parsed.ok)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { logStepsOf } from '../../../src/lab/short-labs/log-steps.ts'
 import { hasPattern } from '../../../src/util/line-pattern.ts'
@@ -39,10 +39,10 @@ describe('the steps in a log', () => {
     expect(phrases([line(0, 'logged in with violet canyon (as admin)')], [], mask)).toEqual(['n1 as admin'])
   })
 
-  test('each have a text that first occurs in their own line', () => {
+  test('each have a text that first occurs in their own line', async () => {
     const word = fc.constantFrom('copy', 'done', 'shard', 'of', '17', 'a9f', '*', '"', '{', '}', 'x=1', 'größe', '\\', ':', '(open)')
     const text = fc.array(word, { maxLength: 8 }).map((words) => words.join(' '))
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(text, { maxLength: 12 }), (texts) => {
         const during = texts.map((own, at) => line(100 * at, own))
         for (const { phrase, atNs } of logStepsOf({ usual: [], during, mask: (own) => own }))

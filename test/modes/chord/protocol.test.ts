@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { guarantees } from '../../../src/modes/chord/guarantees.ts'
 import { between, type Config, idealPointers, keyProblem, settingsProblem } from '../../../src/modes/chord/identifiers.ts'
@@ -51,7 +51,7 @@ describe('Chord identifiers', () => {
 })
 
 describe("Zave's invariant", () => {
-  it('agrees with its definition on random lists, also those that wrap or name dead nodes', () => {
+  it('agrees with its definition on random lists, also those that wrap or name dead nodes', async () => {
     const id = fc.integer({ min: 0, max: 7 })
     const entries = fc.uniqueArray(fc.tuple(id, fc.array(id, { minLength: 1, maxLength: 3 })), { selector: ([member]) => member })
     const property = fc.property(entries, fc.integer({ min: 0, max: 2 }), (lists, r) => {
@@ -60,7 +60,7 @@ describe("Zave's invariant", () => {
       const holds = lists.every(([, list]) => list.some((to) => members.includes(to))) && members.filter((x) => !isSkipped(x)).length > r
       expect(invariantProblem(allMembers(worldOf(Object.fromEntries(lists))), r) === null).toBe(holds)
     })
-    fc.assert(property, { numRuns: repetitions(300, 1000) })
+    await fc.assert(property, { numRuns: repetitions(300, 1000) })
   })
 })
 

@@ -1,6 +1,6 @@
 /** Tests maelstrom mode without processes: its settings, the workloads' commands, and the verdict of a live check. */
 import { resolve } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { liveChecker } from '../../../src/checkers/maelstrom/live-verdict.ts'
 import type { HistoryEvent } from '../../../src/history/event-types.ts'
@@ -69,7 +69,7 @@ test.each([
   expect(() => parse(workload, line)).toThrow(message)
 })
 
-test('any JSON argument reads back unchanged, and no other text makes the parser throw', () => {
+test('any JSON argument reads back unchanged, and no other text makes the parser throw', async () => {
   const property = fc.property(
     fc.array(fc.oneof(fc.integer(), fc.string(), fc.boolean())),
     fc.string({ unit: fc.constantFrom(...'[]{}:,"a1. ') }),
@@ -78,7 +78,7 @@ test('any JSON argument reads back unchanged, and no other text makes the parser
       tryParse('broadcast', `broadcast ${quote(text)}`)
     },
   )
-  fc.assert(property, { numRuns: 50 })
+  await fc.assert(property, { numRuns: 50 })
 })
 
 test('a load has one client for each node by default, and two in lin-kv', () => {

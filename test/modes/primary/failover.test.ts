@@ -1,5 +1,5 @@
 /** Tests who takes over and when, given leases granted under older settings, logs truncated by a power cut, or a wiped monitor. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { parseMonitorRecord } from '../../../src/modes/primary/storage/wal-records.ts'
 import { quickOr } from '../../quick-tier.ts'
@@ -40,7 +40,7 @@ describe('leases', () => {
     expect(failoverUs(watched)).toBe(2 * SECOND)
   })
 
-  test('no primary is appointed during a granted lease, after any setting changes and restarts', () => {
+  test('no primary is appointed during a granted lease, after any setting changes and restarts', async () => {
     const step = fc.oneof(fc.constantFrom('restart', 'ping', 'pass'), fc.constantFrom('off', '1s', '3s', '6s'))
     const property = fc.property(fc.array(step, { maxLength: 12 }), fc.boolean(), (steps, isManual) => {
       const watched = running({ failover: isManual ? 'manual' : 'auto' })
@@ -62,7 +62,7 @@ describe('leases', () => {
       expect(failoverUs(watched)).toBeLessThan(7 * SECOND)
       expect(watched.nowUs).toBeGreaterThanOrEqual(endUs)
     })
-    fc.assert(property, { numRuns: quickOr(15, 80) })
+    await fc.assert(property, { numRuns: quickOr(15, 80) })
   })
 
   test('a monitor record in the older format without a lease is parsed', () => {

@@ -103,7 +103,7 @@ export class Watched {
 
   /** Advances time by `us`, with the servers in `ids` pinging every 100 ms. */
   pass(us: number, ids: readonly EndpointId[], said: Said = {}): void {
-    for (const endUs = this.nowUs + us; this.nowUs < endUs; ) {
+    for (const endUs = this.nowUs + us; this.nowUs < endUs;) {
       this.nowUs += 100 * MS
       this.ping(ids, said)
       this.feed([{ kind: 'tick' }])

@@ -1,5 +1,5 @@
 /** Drives two servers directly, to test each rule for leases and acknowledgements, and recovery from any prefix of their records. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { PrimaryNode } from '../../../src/modes/primary/node.ts'
 import type { RoleMap } from '../../../src/modes/primary/role-map.ts'
@@ -426,7 +426,7 @@ describe('a restart', () => {
     return server.sentTo('c1').map(({ type, status, value, session, at }) => ({ type, status, value, session, at }))
   }
 
-  test('from a local or installed snapshot responds to all later commands as the original does', () => {
+  test('from a local or installed snapshot responds to all later commands as the original does', async () => {
     const settings = { sessions: '3' }
     const property = fc.property(commands, commands, commands, commands, fc.boolean(), (first, stray, second, later, isCompacted) => {
       const [n1, n2] = [new Server('n1', settings), new Server('n2', settings)]
@@ -450,6 +450,6 @@ describe('a restart', () => {
         expect(run(copy, id, 4, later, [...serials])).toEqual(answers)
       }
     })
-    fc.assert(property, { numRuns: quickOr(5, 30) })
+    await fc.assert(property, { numRuns: quickOr(5, 30) })
   })
 })

@@ -3,7 +3,7 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterAll, describe, expect, it } from 'vitest'
 import { stringify } from 'yaml'
 import { newService } from '../../../src/course/scaffolding/new-service.ts'
@@ -135,7 +135,7 @@ describe('the parser of service files', () => {
       'chaos',
       `${MINIMAL}survives: [damage]\nfailover-time: 5s\nchaos: { faults: [kill], rate: max, clients: 2, keys: 9, length: 5s, damaged-files: a }\n`,
     ],
-  ])('accepts a damaged file (%s) or names one of its lines, and never crashes', (_name, sample) => {
+  ])('accepts a damaged file (%s) or names one of its lines, and never crashes', async (_name, sample) => {
     const piece = fc.constantFrom(...'[]{}:,-#"\'|>*&!?%\t\n '.split(''), '', '{x}', '\n---\n', ...SERVICE_KEYS)
     const edits = fc.array(fc.tuple(fc.nat(sample.length), fc.nat(20), piece), { minLength: 1, maxLength: 4 })
     const property = fc.property(edits, (changes) => {
@@ -144,29 +144,29 @@ describe('the parser of service files', () => {
       expect(line).toBeGreaterThanOrEqual(1)
       expect(line).toBeLessThanOrEqual(text.split('\n').length)
     })
-    fc.assert(property, { numRuns: quickOr(10, 60) })
+    await fc.assert(property, { numRuns: quickOr(10, 60) })
   })
 
-  it('returns any arguments unchanged, in both styles of YAML', () => {
+  it('returns any arguments unchanged, in both styles of YAML', async () => {
     const argument = fc.string({ unit: 'grapheme' }).filter((text) => !/[{\0“”„‘’]/.test(text))
     const property = fc.property(fc.array(argument), fc.constantFrom('flow', 'block'), (args, collectionStyle) => {
       const start = ['server', ...args]
       expect(parse(stringify({ ports: { a: 7001 }, start }, { collectionStyle })).start).toEqual(start)
     })
-    fc.assert(property, { numRuns: quickOr(10, 50) })
+    await fc.assert(property, { numRuns: quickOr(10, 50) })
   })
 
-  it('returns any bytes of a probe, however the digits are grouped', () => {
+  it('returns any bytes of a probe, however the digits are grouped', async () => {
     const property = fc.property(fc.array(fc.uint8Array({ minLength: 1 }), { minLength: 1, maxLength: 5 }), (groups) => {
       const words = groups.map((group) => Buffer.from(group).toString('hex'))
       expect(parse(`${MINIMAL}leader: { tcp: client, send-hex: ${words.join(' ')} }`).leader).toMatchObject({
         send: { hex: words.join('') },
       })
     })
-    fc.assert(property, { numRuns: 20 })
+    await fc.assert(property, { numRuns: 20 })
   })
 
-  it('gives each node exactly one role, in the order of the file', () => {
+  it('gives each node exactly one role, in the order of the file', async () => {
     const property = fc.property(fc.array(fc.integer({ min: 1, max: 3 }), { minLength: 1, maxLength: 3 }), (counts) => {
       const roles = Object.fromEntries(counts.map((nodes, at) => [`role${at}`, { nodes }]))
       const spec = parse(MINIMAL + stringify({ roles, 'client-role': 'role0' }))
@@ -174,7 +174,7 @@ describe('the parser of service files', () => {
       expect(assigned.map(({ ids }) => ids.length)).toEqual(counts)
       expect(assigned.flatMap(({ ids }) => ids)).toEqual(nodeIds(spec.nodes))
     })
-    fc.assert(property, { numRuns: 20 })
+    await fc.assert(property, { numRuns: 20 })
   })
 
   it('leaves braces alone that are not a placeholder', () => {

@@ -1,5 +1,5 @@
 /** Tests the shard controller's persistent state: a successor must read back exactly what its predecessor stored. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import {
   EMPTY_CONTROLLER_STATE,
@@ -16,7 +16,7 @@ import { LoneController } from './isolated-controller.ts'
 const id = fc.nat(14).map((n) => `p${n}`)
 const group = fc.constantFrom('g1', 'g2', 'g3')
 
-test('any controller state round-trips through serialization', () => {
+test('any controller state round-trips through serialization', async () => {
   const place = fc.string({ unit: fc.constantFrom('a', '0', '\0', '"', 'ë'), maxLength: 3 })
   const range = fc.record({ id, group, from: place, to: fc.option(place) })
   const row = range.map((part) => ({ ...part, to: keySuccessor(part.from) }))
@@ -27,7 +27,7 @@ test('any controller state round-trips through serialization', () => {
     reshape: fc.option(fc.record({ f: fc.constantFrom('part-split', 'part-merge'), id, next: id, to: fc.option(place) })),
     begun: fc.array(fc.string()),
   })
-  fc.assert(
+  await fc.assert(
     fc.property(kept, (state) => {
       expect(parseControllerState(serializeControllerState(state))).toEqual(state)
     }),
@@ -35,7 +35,7 @@ test('any controller state round-trips through serialization', () => {
   )
 })
 
-test('a controller restored from stored state answers later requests like the original', () => {
+test('a controller restored from stored state answers later requests like the original', async () => {
   const request = fc.nat(5).map((n) => `c1.a.${n}`)
   const order = fc.oneof(
     fc.record({ f: fc.constant('move'), key: id, value: group }),
@@ -60,5 +60,5 @@ test('a controller restored from stored state answers later requests like the or
     const answers = (lone: LoneController): unknown[] => after.map((one) => [lone.answer(one), lone.controller.status])
     expect(answers(successor)).toEqual(answers(original))
   })
-  fc.assert(property, { numRuns: quickOr(30, 200) })
+  await fc.assert(property, { numRuns: quickOr(30, 200) })
 })

@@ -1,5 +1,5 @@
 /** Tests a group's shard state machine with late and repeated controller commands, and with snapshots. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { decodeSections, encodeSections } from '../../../src/models/snapshot-encoding.ts'
 import type { SnapshotRow } from '../../../src/models/state-machine.ts'
@@ -135,7 +135,7 @@ test('the deduplication table keeps the newest operation per client incarnation,
   }
 })
 
-test('after a snapshot and a restore a group answers any later commands as the original does', () => {
+test('after a snapshot and a restore a group answers any later commands as the original does', async () => {
   const KEYS = ['city', 'home', 'town']
   const part = fc.constantFrom(LOW, HIGH, { id: 'p2', from: 'f', to: 'm' })
   const version = fc.integer({ min: 1, max: 5 })
@@ -169,5 +169,5 @@ test('after a snapshot and a restore a group answers any later commands as the o
     expect(answers(server)).toEqual(answers(original))
     expect(rowsOf(server)).toEqual(rowsOf(original))
   })
-  fc.assert(property, { numRuns: quickOr(50, 400) })
+  await fc.assert(property, { numRuns: quickOr(50, 400) })
 })

@@ -1,5 +1,5 @@
 /** Tests a group's replicated transaction state by applying log entries to it directly. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { KvStore } from '../../../src/models/kv-store.ts'
 import { TRANSACTION_STEP } from '../../../src/models/operations.ts'
@@ -224,7 +224,7 @@ test('the first decision counts, also after it is forgotten', () => {
   expect([decide('wounded'), table.outcomeOf(OLD.id), table.unconfirmed.size]).toEqual([false, 5, 0])
 })
 
-test('a replica restored from a snapshot at any point ends in the same state as one that applied every entry', () => {
+test('a replica restored from a snapshot at any point ends in the same state as one that applied every entry', async () => {
   const step = fc.record({ kind: fc.nat(7), client: fc.nat(2), attempt: fc.nat(3), key: fc.constantFrom('a', 'b', 'c') })
   const property = fc.property(fc.array(step, { minLength: 10, maxLength: 30 }), fc.nat(9), (steps, restoreAt) => {
     const [original, restored] = [new Participant(), new Participant()]
@@ -242,10 +242,10 @@ test('a replica restored from a snapshot at any point ends in the same state as 
     }
     expect(restored.snapshot.join()).toBe(original.snapshot.join())
   })
-  fc.assert(property, { numRuns: quickOr(25, 150) })
+  await fc.assert(property, { numRuns: quickOr(25, 150) })
 })
 
-test('a request with any field replaced by arbitrary data is rejected, or is safe to vote on', () => {
+test('a request with any field replaced by arbitrary data is rejected, or is safe to vote on', async () => {
   const valid = prepareRequest(OLD, [['a', '1']])
   const { state } = new Participant()
   expect(parseTransactionRequest(valid)).toEqual(valid)
@@ -253,5 +253,5 @@ test('a request with any field replaced by arbitrary data is rejected, or is saf
     const request = parseTransactionRequest({ ...valid, [field]: value })
     if (request?.type === 'txn-prepare') expect(() => findVeto(state, request)).not.toThrow()
   })
-  fc.assert(property, { numRuns: 200 })
+  await fc.assert(property, { numRuns: 200 })
 })

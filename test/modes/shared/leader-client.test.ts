@@ -13,7 +13,7 @@ function write(fields: object, others: 'failed-over' | 'dead') {
     { kind: 'control', control: { type: 'invoke', operation } },
   ]
   let first: string | undefined
-  for (let nowUs = 0; ; ) {
+  for (let nowUs = 0; ;) {
     const { send, results, deadlineUs } = client.step({ nowUs, wallMs: 0, inputs })
     if (results[0] !== undefined) return results[0].outcome
     inputs = send.flatMap(({ to, message: { request, attempt } }) => {

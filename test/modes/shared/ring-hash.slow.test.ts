@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { fingerprint, formatRingPosition, ringPositionOf } from '../../../src/modes/shared/ring-hash.ts'
 
@@ -13,8 +13,8 @@ describe('ring positions and fingerprints', () => {
     for (let length = 0; length <= 128; length++) expectPrefixesOfMd5('key/0123456789~\u007f'.repeat(8).slice(0, length))
   })
 
-  it.each(['binary-ascii', 'binary'] as const)('are prefixes of the MD5 for random %s text', (unit) => {
-    fc.assert(fc.property(fc.string({ unit, maxLength: 70, size: 'max' }), expectPrefixesOfMd5), { numRuns: 200 })
+  it.each(['binary-ascii', 'binary'] as const)('are prefixes of the MD5 for random %s text', async (unit) => {
+    await fc.assert(fc.property(fc.string({ unit, maxLength: 70, size: 'max' }), expectPrefixesOfMd5), { numRuns: 200 })
   })
 
   it('are prefixes of the MD5 for the first character beyond ASCII', () => {

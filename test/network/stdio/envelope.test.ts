@@ -1,9 +1,9 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { parseEnvelope } from '../../../src/network/stdio/envelope.ts'
 
 describe('parseEnvelope', () => {
-  it('returns the same compact body for any key order and spacing', () => {
+  it('returns the same compact body for any key order and spacing', async () => {
     const values = fc.dictionary(fc.string(), fc.array(fc.oneof(fc.string(), fc.integer(), fc.boolean())))
     const order = fc.shuffledSubarray(['src', 'dest', 'body', 'id'], { minLength: 4 })
     const property = fc.property(values, order, fc.boolean(), fc.constantFrom('', ' ', '\t '), (value, keys, hasId, space) => {
@@ -13,7 +13,7 @@ describe('parseEnvelope', () => {
       const compact = `{"type":"t","body":${JSON.stringify(value)},"n":9007199254740993,"f":1.0}`
       expect(parseEnvelope(`{${members.join(`,${space}`)}}`)).toEqual({ src: 'n1', dest: 'lin-kv', body: compact, type: 't' })
     })
-    fc.assert(property, { numRuns: 300 })
+    await fc.assert(property, { numRuns: 300 })
   })
 
   it.each([

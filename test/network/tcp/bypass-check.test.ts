@@ -1,5 +1,5 @@
 import { endianness } from 'node:os'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { judgeSockets, mergeReadings } from '../../../src/network/tcp/bypass-check.ts'
 import type { UnreadableMember } from '../../../src/network/tcp/socket-owners.ts'
@@ -90,7 +90,7 @@ describe.runIf(endianness() === 'LE')('the socket table', () => {
   const line = (local: string, state: string): string =>
     `  12: ${local} 00000000:0000 ${state} 00000000:00000000 00:00000000 00000000  1000        0 4711 1 0000000000000000 100 0 0 10 0\n`
 
-  it('reads any IPv4 address, also on an IPv6 socket, and skips TIME_WAIT', () => {
+  it('reads any IPv4 address, also on an IPv6 socket, and skips TIME_WAIT', async () => {
     const address = fc.uint8Array({ minLength: 4, maxLength: 4 })
     const property = fc.property(address, fc.nat(65_535), fc.constantFrom('', '0000000000000000FFFF0000'), (bytes, port, prefix) => {
       const local = `${prefix}${Buffer.from(bytes).reverse().toString('hex')}:${port.toString(16).padStart(4, '0')}`.toUpperCase()
@@ -98,7 +98,7 @@ describe.runIf(endianness() === 'LE')('the socket table', () => {
         { local: { host: bytes.join('.'), port }, remote: { host: '0.0.0.0', port: 0 }, state: 'listening', uid: 1000, inode: 4711 },
       ])
     })
-    fc.assert(property, { numRuns: 50 })
+    await fc.assert(property, { numRuns: 50 })
   })
 
   it('reads an IPv6 address', () => {

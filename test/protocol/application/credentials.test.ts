@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { Credentials } from '../../../src/protocol/application/credentials.ts'
 import { shellQuote } from '../../../src/util/io/command-hint.ts'
@@ -82,8 +82,8 @@ it('masks nothing in a mode of our own', () => {
   expect(of({}, { TOKEN: 'Oslo-2026' }, {}).mask('put city Oslo-2026')).toBe('put city Oslo-2026')
 })
 
-it('masks any value of a variable, however it is quoted', () => {
-  fc.assert(
+it('masks any value of a variable, however it is quoted', async () => {
+  await fc.assert(
     fc.property(fc.string(), (rest) => {
       const secret = `hush-1${rest.replaceAll('{', '')}`
       const env = JSON.stringify({ API_TOKEN: secret })

@@ -1,5 +1,5 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: the texts are lines of a .env file
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { Credentials } from '../../../src/protocol/application/credentials.ts'
 import { envFileValues } from '../../../src/protocol/application/env-file-values.ts'
@@ -34,11 +34,11 @@ test('a harmless default stays', () => {
   expect(masked(file, '6379 localhost required-here')).toBe('saw 6379 localhost required-here here')
 })
 
-test('a default is masked whole, with any operator, depth, quotes and comment', () => {
+test('a default is masked whole, with any operator, depth, quotes and comment', async () => {
   const operators = fc.array(fc.constantFrom(':-', '-', ':=', '=', ':+', '+'), { minLength: 1, maxLength: 4 })
   const middle = fc.string({ unit: fc.constantFrom(...'aZ7 !#%&*+,-./:;=?@^_~{') })
   const quote = fc.constantFrom('', '"', "'")
-  fc.assert(
+  await fc.assert(
     fc.property(operators, middle, quote, quote, fc.constantFrom('', ' # note', '\r'), (nested, text, inner, outer, end) => {
       const secret = `z!q${text}q!z`
       const value = nested.reduce((inside, operator, at) => `\${V${at}${operator}${inside}}`, inner + secret + inner)
@@ -51,8 +51,8 @@ test('a describing name excuses no other value', () => {
   expect(new Credentials({ AUTH_HEADER: 'Key z9-x8!', KEY_FILE: '/etc/key' }).mask('Key z9-x8! /etc/key')).toBe('SECRET /etc/key')
 })
 
-test('the raw value is masked, whatever it has', () => {
-  fc.assert(
+test('the raw value is masked, whatever it has', async () => {
+  await fc.assert(
     fc.property(fc.string(), (middle) => {
       expect(masked(`A=zq1${middle}9qz`, `zq1${middle}9qz`)).not.toMatch(/zq1|9qz/)
     }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { parseRead, parseWrite } from '../../../src/protocol/application/http-requests.ts'
 import { parseJsonPath } from '../../../src/protocol/application/json-path.ts'
@@ -31,12 +31,12 @@ it('a selection in GraphQL is no placeholder', () => {
   expect(bodyOf({ query: 'order{id}' })).toEqual({ query: 'order{id}' })
 })
 
-it('a path means the same in JSONPath, jq and k6', () => {
+it('a path means the same in JSONPath, jq and k6', async () => {
   const same = fc.property(fc.array(fc.option(fc.stringMatching(/^\w{1,5}$/)), { minLength: 1 }), (steps) => {
     const jsonPath = `$${steps.map((step) => (step === null ? '[*]' : `['${step}']`)).join('')}`
     const jq = steps.map((step) => `.${step ?? '[]'}`).join('')
     const k6 = steps.map((step) => step ?? '#').join('.')
     for (const text of [jsonPath, jq, k6]) expect(parseJsonPath(text)?.steps).toEqual(steps)
   })
-  fc.assert(same)
+  await fc.assert(same)
 })

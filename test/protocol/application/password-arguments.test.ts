@@ -1,5 +1,5 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: the texts are lines for a shell
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { Credentials } from '../../../src/protocol/application/credentials.ts'
 import { passwordArgumentsIn } from '../../../src/protocol/application/password-arguments.ts'
@@ -41,8 +41,8 @@ test.each([
   expect(passwordsIn(command)).toEqual([])
 })
 
-test('any password is found in a line, a list and a nested script', () => {
-  fc.assert(
+test('any password is found in a line, a list and a nested script', async () => {
+  await fc.assert(
     fc.property(fc.string(), (rest) => {
       const password = `h${rest.replaceAll('${', '')}`
       const line = `redis-cli -a ${shellQuote(password)} ping`

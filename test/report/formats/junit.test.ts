@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { toJunit } from '../../../src/report/formats/junit.ts'
 import type { SuiteResult } from '../../../src/report/result.ts'
@@ -126,8 +126,8 @@ describe('the mapping of LANGUAGE §5', () => {
 })
 
 describe('any text gives well-formed XML', () => {
-  it('control characters are escaped and all other text round-trips', () => {
-    fc.assert(
+  it('control characters are escaped and all other text round-trips', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: codePoint }), (text) => {
         const command = { line: 1, command: text, passed: false, expected: text, actual: text, lateMs: 0, ms: 1 }
         const element = only(suite({ title: text, cases: [block({ status: 'failed', heading: text, why: text, commands: [command] })] }))

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { formatSavedSteps } from '../../../src/events/saved-steps.ts'
 import { renderPageWithinLimit } from '../../../src/report/page/render-within-size-limit.ts'
@@ -81,7 +81,7 @@ it('reads the steps with a byte order mark and CRLF', () => {
   expect(parseSavedSteps(`\uFEFF${JSON.stringify(saved, null, 2).replaceAll('\n', '\r\n')}`)).toEqual(saved)
 })
 
-it('refuses or draws steps in which any one value is replaced', () => {
+it('refuses or draws steps in which any one value is replaced', async () => {
   const saved = staleReadSteps(1)
   const other = fc.constantFrom<unknown>(undefined, null, -1, '__proto__', [], {}, [null])
   const check = (position: number, replacement: unknown): void => {
@@ -89,7 +89,7 @@ it('refuses or draws steps in which any one value is replaced', () => {
     const parsed = parseSavedSteps(JSON.stringify(saved, (_, value) => (seen++ === position ? replacement : value)))
     if (parsed !== null) parseXml(causeSection({ ...explainSavedSteps(parsed, 400), messageCounts: [] }).source)
   }
-  fc.assert(fc.property(fc.integer({ min: 1, max: 260 }), other, check), { numRuns: 200 })
+  await fc.assert(fc.property(fc.integer({ min: 1, max: 260 }), other, check), { numRuns: 200 })
 })
 
 it('says what the violated rule requires', () => {

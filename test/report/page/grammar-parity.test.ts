@@ -1,6 +1,6 @@
 /** Tests that the report page and the lab find the same blocks in a lesson. */
 import { readFileSync } from 'node:fs'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { readMarkdown } from '../../../src/lab/language/lab-file/lab-file-splitter.ts'
 import { labsFolder } from '../../../src/lab/suites/bundled-labs.ts'
@@ -50,7 +50,7 @@ it.each([
   ['never closed', '---\nmode: raft\n---\ntext\n~~~lab dynamo\n> put a 1'],
 ])('%s', (_, text) => agree(text))
 
-it('the page and lab parsers agree on any text without unclosed front matter', () => {
+it('the page and lab parsers agree on any text without unclosed front matter', async () => {
   const line = fc.constantFrom(
     ...['', 'text', '# heading', '---', '```', '````', '~~~', '```lab', '   ```lab', '    ```lab', '````lab todo a', '~~~predict', '```ts'],
     ...[
@@ -68,7 +68,7 @@ it('the page and lab parsers agree on any text without unclosed front matter', (
       '```lab `x`',
     ],
   )
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(line, { maxLength: 14 }), (lines) => agree(['text', ...lines].join('\n'))),
     { numRuns: 1_000 },
   )

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { escapeHtml, html, jsonInScript, slug } from '../../../src/report/page/html.ts'
 
@@ -18,8 +18,8 @@ describe('HTML escaping of user text', () => {
     )
   })
 
-  it('leaves no markup or illegal character in any escaped text', () => {
-    fc.assert(
+  it('leaves no markup or illegal character in any escaped text', async () => {
+    await fc.assert(
       fc.property(units, (text) => {
         expect(escapeHtml(text)).not.toMatch(/[<>"'\x00-\x08\x0b\x0c\x0e-\x1f\x7f\ufffe\uffff]|\p{Surrogate}/u)
         expect(escapeHtml(text).replace(/&(?:amp|lt|gt|quot|#39);/g, '')).not.toContain('&')
@@ -27,9 +27,9 @@ describe('HTML escaping of user text', () => {
     )
   })
 
-  it('JSON embedded in a script cannot close the script, and round-trips', () => {
+  it('JSON embedded in a script cannot close the script, and round-trips', async () => {
     expect(jsonInScript({ key: EVIL }).source).toBe('{"key":"\\u003c/script>\\u003cscript>alert(1)\\u003c/script>"}')
-    fc.assert(
+    await fc.assert(
       fc.property(fc.jsonValue(), (value) => {
         const { source } = jsonInScript(value)
         expect(source).not.toMatch(/[<\u2028\u2029]/)

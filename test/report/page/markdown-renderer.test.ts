@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { html } from '../../../src/report/page/html.ts'
 import { renderMarkdown } from '../../../src/report/page/markdown-renderer.ts'
@@ -49,7 +49,7 @@ describe('the Markdown of a lesson', () => {
     expect(source).toContain('<i/>')
   })
 
-  it('rendering any text terminates and gives well-formed HTML', () => {
+  it('rendering any text terminates and gives well-formed HTML', async () => {
     const piece = fc.constantFrom(
       '# ',
       '- ',
@@ -73,7 +73,7 @@ describe('the Markdown of a lesson', () => {
       '&',
       'https://x',
     )
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(piece, { maxLength: 40 }), (pieces) => {
         expect(() => parseXml(`<div>${renderMarkdown(pieces.join(''), () => null).source}</div>`)).not.toThrow()
       }),

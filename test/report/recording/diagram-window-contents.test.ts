@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { MessageRecord } from '../../../src/events/event-types.ts'
 import { recordKind, sampleByClient, sampleByType, WindowCollector } from '../../../src/report/recording/diagram-window-contents.ts'
@@ -44,8 +44,8 @@ describe('message sampling', () => {
     expect(kept).toEqual([0, 100, 200, 300, 400, 500, 600, 700, 800, 900])
   })
 
-  it('never exceeds the limit, except to keep one message of each type', () => {
-    fc.assert(
+  it('never exceeds the limit, except to keep one message of each type', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat(60), { minLength: 1, maxLength: 8 }), fc.integer({ min: 1, max: 80 }), (sizes, room) => {
         const byType = new Map(sizes.map((size, i) => [`t${i}`, many(`t${i}`, size)]))
         expect(sampleByType(byType, room).length).toBeLessThanOrEqual(Math.max(room, sizes.length))

@@ -1,5 +1,5 @@
 /** Tests that malformed lines in foreign or hand-edited run files are skipped and never prevent the page from being generated. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { renderPageWithinLimit } from '../../../src/report/page/render-within-size-limit.ts'
 import { readRecording } from '../../../src/report/recording/run-folder-reader.ts'
@@ -47,10 +47,10 @@ describe('a result file of another format is ignored and the page still renders'
     expect(await renderPageWithinLimit(folder)).toContain('no result')
   })
 
-  it('a result with an arbitrary value at any path is either rejected or well-typed', () => {
+  it('a result with an arbitrary value at any path is either rejected or well-typed', async () => {
     const paths = pathsIn(whole)
     const value = fc.constantFrom<unknown>(null, 5, 'x', [], {}, [null], [5], true)
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(...paths), value, (path, given) => {
         const changed = structuredClone(whole)
         const holder = path.slice(0, -1).reduce<Record<string, unknown>>((at, step) => at[step] as Record<string, unknown>, changed)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { RunIndex } from '../../../src/browser-lab/ui/viewer/run-index.ts'
 import { PICTURE_LIMITS } from '../../../src/events/picture-check.ts'
@@ -15,9 +15,9 @@ const picture = (atS: number, caption: unknown): Line => ({ time: seconds(atS), 
 const withoutPicture = (page: string): string => page.replace(/<section id="watch".*?<\/section>/s, '')
 
 describe('thinning', () => {
-  it('stays within its size, and keeps the state at a failure and at the end', () => {
+  it('stays within its size, and keeps the state at a failure and at the end', async () => {
     const change = fc.record({ subject: fc.constantFrom('a', 'b'), weight: fc.constantFrom(WEIGHTS.state, WEIGHTS.change) })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(change, { minLength: 100, maxLength: 200 }), fc.nat(100), (changes, failure) => {
         const events = changes.map((one, at) => ({ ...one, time: seconds(at / 4), json: 'x' }))
         const thinner = new EventThinner([seconds(failure / 4)], [], 20)

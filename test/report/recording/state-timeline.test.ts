@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { downsampleTimeline, StateTimeline } from '../../../src/report/recording/state-timeline.ts'
 
@@ -17,12 +17,12 @@ function shares(changes: readonly Change[], endNs: number): Readonly<Record<stri
 }
 
 describe('timeline downsampling', () => {
-  it('preserves every state, its time share and the newest change, within the limit', () => {
+  it('preserves every state, its time share and the newest change, within the limit', async () => {
     const steps = fc.array(fc.record({ ns: fc.integer({ min: 1_000, max: 1_000_000 }), state: fc.constantFrom('a', 'b', 'c') }), {
       minLength: 1,
       maxLength: 300,
     })
-    fc.assert(
+    await fc.assert(
       fc.property(steps, fc.integer({ min: 6, max: 60 }), (all, most) => {
         const changes: Change[] = []
         let fromNs = 0

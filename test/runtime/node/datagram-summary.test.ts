@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { encode } from '../../../src/protocol/codec.ts'
 import { Outbox } from '../../../src/runtime/node/outbox.ts'
@@ -38,7 +38,7 @@ describe('datagram summary', () => {
     expect(heads('just text')).toEqual(['?'])
   })
 
-  it('gives "?" for foreign bytes and never throws', () => {
+  it('gives "?" for foreign bytes and never throws', async () => {
     expect(describeDatagram(new Uint8Array(0), 0)).toBe('?')
     expect(
       describeDatagram(
@@ -47,7 +47,7 @@ describe('datagram summary', () => {
       ),
     ).toBe('?')
     const ours = Uint8Array.of(0x53, 0x42, 1, 0)
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 92 }), fc.nat(70_000), (rest, bytes) => {
         expect(describeDatagram(Uint8Array.from([...ours, ...rest]), bytes)).toMatch(/^(?:\?|fragment|[!-~]{1,24})(?:\+\d*)?$/)
       }),

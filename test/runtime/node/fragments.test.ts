@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { type Fragment, Reassembler } from '../../../src/runtime/node/wire/fragments.ts'
 
@@ -19,9 +19,9 @@ const message = fc.tuple(fc.uint8Array({ minLength: 2, maxLength: 200 }), fc.int
 }))
 
 describe('reassembly', () => {
-  it('delivers each message once despite reordering and duplicates', () => {
-    fc.assert(
-      fc.property(fc.array(message, { minLength: 1, maxLength: 5 }), fc.infiniteStream(fc.nat()), (messages, luck) => {
+  it('delivers each message once despite reordering and duplicates', async () => {
+    await fc.assert(
+      fc.property(fc.array(message, { minLength: 1, maxLength: 5 }), fc.iterator(fc.nat(), { minLength: Infinity }), (messages, luck) => {
         const all = messages.flatMap(({ fragments }, id) =>
           fragments.flatMap((f) => [
             { ...f, messageId: id },
@@ -43,8 +43,8 @@ describe('reassembly', () => {
     )
   })
 
-  it('never delivers a message with a lost fragment', () => {
-    fc.assert(
+  it('never delivers a message with a lost fragment', async () => {
+    await fc.assert(
       fc.property(message, fc.nat(), ({ fragments }, lost) => {
         const reassembly = new Reassembler()
         const rest = fragments.filter((fragment) => fragment.index !== lost % fragments.length)

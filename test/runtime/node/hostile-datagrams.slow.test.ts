@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { encode } from '../../../src/protocol/codec.ts'
 import { seededRandom } from '../../../src/protocol/random.ts'
@@ -80,8 +80,8 @@ describe('a message that is not plain data', () => {
 })
 
 describe('plain-data validation', () => {
-  it('accepts any plain value our codec writes', () => {
-    fc.assert(
+  it('accepts any plain value our codec writes', async () => {
+    await fc.assert(
       fc.property(
         fc.jsonValue({ maxDepth: 5 }),
         fc.uint8Array({ maxLength: 300 }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { causalOrderOf, eventNameOf } from '../../../src/protocol/logical-timestamps.ts'
 import { formatStamp, LogicalClock, type SendTimestamp } from '../../../src/runtime/node/logical-clock.ts'
@@ -74,13 +74,13 @@ describe('logical clocks on messages', () => {
     expect(n2.receivedBeforeSent.lamport).toBe(1)
   })
 
-  it('the causal order of any two events matches the graph of messages and disk writes', () => {
+  it('the causal order of any two events matches the graph of messages and disk writes', async () => {
     const step = fc.record({
       does: fc.constantFrom('send', 'send', 'hear', 'hear', 'store', 'restart', 'wipe'),
       who: fc.nat(3),
       what: fc.nat(30),
     })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 120 }), (steps) => sameAsGraph(steps)),
       { numRuns: 150 },
     )

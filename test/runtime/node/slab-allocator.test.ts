@@ -1,11 +1,11 @@
-import fc from 'fast-check'
+import { crc32 } from 'node:zlib'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { SlabAllocator } from '../../../src/runtime/node/slab-allocator.ts'
 import { createEnvelope, decodeDatagram, payloadOffset, sealEnvelope } from '../../../src/runtime/node/wire/envelope.ts'
-import { crc32 } from '../../../src/util/io/native-crc32.ts'
 
-test('allocations never overlap and are always zeroed', () => {
-  fc.assert(
+test('allocations never overlap and are always zeroed', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.integer({ min: 0, max: 6_000 }), { maxLength: 60 }), (lengths) => {
       const slab = new SlabAllocator()
       const pieces = lengths.map((length, i) => {

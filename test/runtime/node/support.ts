@@ -1,3 +1,4 @@
+import { crc32 } from 'node:zlib'
 import {
   type EndpointId,
   emptyOutput,
@@ -9,7 +10,6 @@ import {
 } from '../../../src/protocol/machine.ts'
 import { EMPTY_STREAM, type StoredStream } from '../../../src/runtime/node/host-interface.ts'
 import { NodeCore, type NodeCoreOptions } from '../../../src/runtime/node/node-core.ts'
-import { crc32 } from '../../../src/util/io/native-crc32.ts'
 
 export { crc32 }
 

@@ -1,8 +1,9 @@
 /** Tests the log's guards that no sound run reaches: batches that lie under a right checksum, and the bound on held messages. */
+
+import { crc32 } from 'node:zlib'
 import { expect, test } from 'vitest'
 import { DurabilityBarrier } from '../../../src/runtime/node/durability-barrier.ts'
 import { encodeBatch, readBatch } from '../../../src/runtime/node/wal/format.ts'
-import { crc32 } from '../../../src/util/io/native-crc32.ts'
 
 test('a batch with a right checksum is read only if its header counts exactly its records', () => {
   for (const sizes of [[1], [0, 0, 0], [5, 0], [3, 9, 2]])

@@ -1,4 +1,6 @@
 /** Runs random appends, writes, compactions and crashes on the write-ahead log, and compares it with a plain list of records. */
+
+import { crc32 } from 'node:zlib'
 import { expect, test } from 'vitest'
 import { type Random, seededRandom } from '../../../src/protocol/random.ts'
 import { type DiskWrite, EMPTY_STREAM } from '../../../src/runtime/node/host-interface.ts'
@@ -6,7 +8,6 @@ import { encodeSyncMark } from '../../../src/runtime/node/wal/format.ts'
 import { recoverStream } from '../../../src/runtime/node/wal/recovery.ts'
 import { WalWriter } from '../../../src/runtime/node/wal/writer.ts'
 import { SimDisk } from '../../../src/sim/world/disk.ts'
-import { crc32 } from '../../../src/util/io/native-crc32.ts'
 
 const MEBIBYTE = 1024 * 1024
 const SMALL_SIZES = [0, 1, 4, 27, 28, 100, 4_068, 4_096]

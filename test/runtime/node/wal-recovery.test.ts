@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { WalSegment } from '../../../src/runtime/node/host-interface.ts'
 import { encodeBatch, encodeDropNotice, encodeSyncMark, type WalBatch } from '../../../src/runtime/node/wal/format.ts'
@@ -147,16 +147,16 @@ describe('a WAL file that was filled with zeros in advance', () => {
   })
   const RUNS = { numRuns: 200 }
 
-  it('recovers every record, even one that ends in zeros, and reports no torn tail', () => {
+  it('recovers every record, even one that ends in zeros, and reports no torn tail', async () => {
     const property = fc.property(logs, fc.nat(5000), fc.boolean(), (batches, zeros, hasMark) => {
       const log = stream(batches).bytes
       const file = Buffer.concat([log, new Uint8Array(zeros)])
       expect(recover(file, hasMark ? log.length : null)).toEqual({ records: batches.flat(), length: log.length, tornBytes: 0 })
     })
-    fc.assert(property, RUNS)
+    await fc.assert(property, RUNS)
   })
 
-  it('drops a last batch of which any range is still zero, and counts only its bytes as torn', () => {
+  it('drops a last batch of which any range is still zero, and counts only its bytes as torn', async () => {
     const property = fc.property(logs, fc.nat(), fc.nat(), (batches, a, b) => {
       const log = stream(batches)
       const start = log.ends.at(-2) ?? 0
@@ -166,10 +166,10 @@ describe('a WAL file that was filled with zeros in advance', () => {
       const written = Buffer.from(file.subarray(start, log.bytes.length)).toString('latin1').replace(/\0+$/, '')
       expect(recover(file, start)).toEqual({ records: batches.slice(0, -1).flat(), length: start, tornBytes: written.length })
     })
-    fc.assert(property, RUNS)
+    await fc.assert(property, RUNS)
   })
 
-  it('reports any zeroed range below the sync mark as corruption', () => {
+  it('reports any zeroed range below the sync mark as corruption', async () => {
     const property = fc.property(logs, fc.nat(), fc.nat(500), (batches, a, count) => {
       const log = stream(batches)
       const from = a % log.bytes.length
@@ -178,7 +178,7 @@ describe('a WAL file that was filled with zeros in advance', () => {
       fc.pre(changed !== -1)
       expect(recover(file, log.bytes.length)).toEqual({ damaged: log.ends.findLast((end) => end <= changed) ?? 0 })
     })
-    fc.assert(property, RUNS)
+    await fc.assert(property, RUNS)
   })
 
   it('counts garbage after the zeros, but not the zeros', () => {

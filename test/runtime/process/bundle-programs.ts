@@ -13,6 +13,6 @@ export async function bundlePrograms(entryPoints: readonly string[], outdir: str
     format: 'esm',
     // Define `require`, as the product's bundles do, because some dependencies of execa are CommonJS.
     banner: { js: "import{createRequire as makeRequire}from'node:module';const require=makeRequire(import.meta.url);" },
-    target: 'node20',
+    target: 'node26',
   })
 }

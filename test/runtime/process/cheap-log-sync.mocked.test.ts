@@ -1,6 +1,7 @@
 import { fdatasync, fdatasyncSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync, writeSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { crc32 } from 'node:zlib'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import type { Stream } from '../../../src/protocol/machine.ts'
 import { encodeSyncMark } from '../../../src/runtime/node/wal/format.ts'
@@ -14,7 +15,6 @@ import { listSegmentFiles } from '../../../src/runtime/process/disk/segment-file
 import { MAX_FILL_BYTES, MIN_FILLED_LOG_BYTES } from '../../../src/runtime/process/disk/zero-fill.ts'
 import { NO_DISK_FAULT, type SyncMode } from '../../../src/runtime/process/ipc-messages.ts'
 import { type Deferred, deferred } from '../../../src/util/deferred.ts'
-import { crc32 } from '../../../src/util/io/native-crc32.ts'
 
 // The files are real. The syncs and the clock are not, so that the tests decide how fast the disk is.
 vi.mock('node:fs', async (original) => {

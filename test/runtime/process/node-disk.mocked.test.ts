@@ -21,7 +21,7 @@ const transfer = vi.hoisted(() => ({ maxBytes: Number.POSITIVE_INFINITY }))
 vi.mock('node:fs', async (importOriginal) => {
   const fs = await importOriginal<typeof import('node:fs')>()
   const shortened = (call: (...args: never[]) => number) => (fd: number, bytes: Uint8Array, at: number, length: number, position: number) =>
-    Reflect.apply(call, fs, [fd, bytes, at, length > transfer.maxBytes ? transfer.maxBytes : length, position])
+    Reflect.apply(call, fs, [fd, bytes, at, Math.min(length, transfer.maxBytes), position])
   return { ...fs, readSync: shortened(fs.readSync), writeSync: shortened(fs.writeSync) }
 })
 

@@ -2,11 +2,11 @@
 import { closeSync, fdatasyncSync, fsyncSync, mkdtempSync, openSync, readSync, rmSync, writeFileSync, writeSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
+import { crc32 } from 'node:zlib'
 import { beforeEach, expect, test, vi } from 'vitest'
 import { encodeSyncMark } from '../../../src/runtime/node/wal/format.ts'
 import { StreamFile } from '../../../src/runtime/process/disk/wal-stream-files.ts'
 import { MIN_FILLED_LOG_BYTES } from '../../../src/runtime/process/disk/zero-fill.ts'
-import { crc32 } from '../../../src/util/io/native-crc32.ts'
 
 vi.mock('node:fs', async (original) => {
   const fs = await original<typeof import('node:fs')>()

@@ -36,7 +36,7 @@ export class ToyProcess {
   #nextInspection = 1
 
   constructor(program: string, config: NodeConfig) {
-    this.child = start(process.execPath, [program, JSON.stringify(config)], { stdio: ['ignore', 'ignore', 'pipe', 'ipc'] })
+    this.child = start(process.execPath, [program, JSON.stringify(config)], { stdio: ['ignore', 'ignore', 'pipe'], ipc: true })
     this.child.on('message', (message) => this.said.push(message as FromChild))
     this.child.stderr?.on('data', (text) => {
       this.stderr += text

@@ -1,6 +1,6 @@
 /** A property of every example protocol and every kind of seed: the recorded choices send the seed's messages, at the same times. */
 import { readdirSync, readFileSync } from 'node:fs'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { loadSimulatedMode } from '../../../src/modes/load-simulation.ts'
 import { replayOfSeed } from './recorded-runs.ts'
@@ -37,7 +37,7 @@ async function check(file: string, numRuns: number): Promise<void> {
       expect({ seed, skipped, difference }).toEqual({ seed, skipped: 0, difference: null })
     }
   })
-  fc.assert(property, { numRuns, endOnFailure: true })
+  await fc.assert(property, { numRuns, endOnFailure: true })
 }
 
 describe.each(PROTOCOLS)('%s', (file) => {

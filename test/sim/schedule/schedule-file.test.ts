@@ -1,5 +1,5 @@
 /** Tests the text format of a schedule. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { formatScheduleFile, parseScheduleFile, ScheduleFileError } from '../../../src/sim/schedule/schedule-file.ts'
 import { codePoint } from '../../code-point.ts'
@@ -33,15 +33,15 @@ const file = fc.array(choice, { maxLength: 5 }).chain((choices) =>
   }),
 )
 
-test('a file is read as it was written, with any line ends', () => {
+test('a file is read as it was written, with any line ends', async () => {
   const roundTrip = fc.property(file, fc.constantFrom('\n', '\r\n', ' \r\n\r\n'), (given, end) => {
     const { lines: _, ...read } = parseScheduleFile(formatScheduleFile(given).replaceAll('\n', end), 'f')
     expect(read).toEqual(given)
   })
-  fc.assert(roundTrip, RUNS)
+  await fc.assert(roundTrip, RUNS)
 })
 
-test('a damaged file is read, or refused with its line', () => {
+test('a damaged file is read, or refused with its line', async () => {
   const damaged = fc.property(file, fc.nat(), fc.nat(9), text, (given, place, length, inserted) => {
     const whole = formatScheduleFile(given)
     const at = place % whole.length
@@ -52,7 +52,7 @@ test('a damaged file is read, or refused with its line', () => {
       expect(error.message).toMatch(/^f:\d+: /)
     }
   })
-  fc.assert(damaged, RUNS)
+  await fc.assert(damaged, RUNS)
 })
 
 const withLines = (...lines) => ['splitbrain schedule 1', 'mode raft', 'seed 1', ...lines].join('\n')

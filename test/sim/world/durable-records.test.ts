@@ -1,8 +1,8 @@
+import { crc32 } from 'node:zlib'
 import { expect, test } from 'vitest'
 import { seededRandom } from '../../../src/protocol/random.ts'
 import { encodeBatch } from '../../../src/runtime/node/wal/format.ts'
 import { SimEndpoint, type SimEndpointOptions } from '../../../src/sim/world/endpoint.ts'
-import { crc32 } from '../../../src/util/io/native-crc32.ts'
 
 function completeTwoRecordsAs(upTo: number): void {
   const random = seededRandom(1)

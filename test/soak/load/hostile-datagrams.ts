@@ -1,5 +1,6 @@
 /** Generates datagrams that no correct endpoint would send, and predicts the reason for which a node must drop each. */
 
+import { crc32 } from 'node:zlib'
 import { parseRaftMessage } from '../../../src/modes/raft/messages.ts'
 import { decode, encode } from '../../../src/protocol/codec.ts'
 import type { EndpointId } from '../../../src/protocol/machine.ts'
@@ -8,7 +9,6 @@ import { messageRangesOf } from '../../../src/runtime/node/outbox.ts'
 import { createEnvelope, decodeDatagram, sealEnvelope } from '../../../src/runtime/node/wire/envelope.ts'
 import { readFragment, writeFragmentHeader } from '../../../src/runtime/node/wire/fragments.ts'
 import { endOfValue } from '../../../src/runtime/node/wire/msgpack-bounds.ts'
-import { crc32 } from '../../../src/util/io/native-crc32.ts'
 import type { Seen } from './network-tap.ts'
 
 const RUN_AT = 8

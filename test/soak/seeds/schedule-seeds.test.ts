@@ -7,7 +7,6 @@ import { ChoiceRecorder } from '../../../src/sim/schedule/choice-recorder.ts'
 import { formatScheduleFile, parseScheduleFile } from '../../../src/sim/schedule/schedule-file.ts'
 import { ScheduleRun } from '../../../src/sim/schedule/schedule-run.ts'
 import { simulate } from '../../../src/sim/simulate.ts'
-import { groupBy } from '../../../src/util/group-by.ts'
 
 /** In a protocol with directed scenarios, the multiples of 5 run them. */
 const SEEDS = { core: [1, 2], bundled: [1, 5] }
@@ -35,7 +34,7 @@ describe.each(modes)('%s', (name, seeds) => {
     run.apply(schedule.choices)
     // A replay begins an operation in the client's turn, which is up to 60 µs later than in the seed's run.
     const byClient = (events: readonly HistoryEvent[]): unknown =>
-      groupBy(
+      Map.groupBy(
         events.map(({ time: _, process: __, ...event }) => event),
         ({ client }) => String(client),
       )

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { labsFolder } from '../../../src/lab/suites/bundled-labs.ts'
 import { loadLabs } from '../../../src/lab/suites/lab-loader.ts'
@@ -7,7 +7,7 @@ import { compareWithFreshThreads, SIMULATED_MODES } from '../../e2e/simulated/us
 test('every bundled lab runs in a used thread as in a fresh one, in shuffled order', { timeout: 120 * 60_000 }, async () => {
   const labs = await loadLabs({ paths: [labsFolder()], stdin: null, tags: [], update: false })
   const files = labs.filter(({ lab }) => lab.runs.some(({ mode }) => SIMULATED_MODES.includes(mode))).map(({ file }) => file)
-  const [shuffled] = fc.sample(fc.shuffledSubarray(files, { minLength: files.length }), 1)
+  const [shuffled] = await fc.sample(fc.shuffledSubarray(files, { minLength: files.length }), 1)
   const modes = await compareWithFreshThreads(shuffled)
   expect(modes).toEqual(expect.arrayContaining(SIMULATED_MODES))
 })

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { fitColumn, joinCells } from '../../../src/tui/draw/cell-rows.ts'
 import { horizontalBar, levelGlyph, sparkline, sparkRows } from '../../../src/tui/draw/sparkline.ts'
@@ -64,9 +64,9 @@ describe('rows', () => {
     expect([fitColumn('ab', 4, 'right'), fitColumn('abcdef', 4), fitColumn('a', 4, 'centre')]).toEqual(['  ab', 'abc…', ' a  '])
   })
 
-  it('rendered output never exceeds the requested width', () => {
+  it('rendered output never exceeds the requested width', async () => {
     const grapheme = fc.string({ unit: 'grapheme', maxLength: 20 })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(grapheme, { maxLength: 6 }), fc.integer({ min: 0, max: 40 }), (texts, cells) => {
         const row = texts.map((one) => span(one))
         expect(rowWidth(fitRow(row, cells))).toBeLessThanOrEqual(cells)

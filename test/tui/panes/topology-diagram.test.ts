@@ -1,5 +1,5 @@
 /** Tests the topology diagram: the nodes on each side of a partition, each side's leader, and what a client would get there. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import type { Scene } from '../../../src/events/scene/scene.ts'
 import { LinkFaultSampler } from '../../../src/lab/sampling/link-fault-sampler.ts'
@@ -202,10 +202,10 @@ test('100 nodes are one symbol each in two boxes; 100 isolated sides are shown a
   expect(drawn({ nodes, cut: alone }, 60, 4).at(-1)).toContain('and 97 more sides')
 })
 
-test('every row fits for any set of cut links', () => {
+test('every row fits for any set of cut links', async () => {
   const ids = nodeIds(8)
   const pair = fc.tuple(fc.constantFrom(...ids), fc.constantFrom(...ids), fc.boolean()).filter(([a, b]) => a !== b)
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(pair, { maxLength: 30 }),
       fc.integer({ min: 13, max: 120 }),

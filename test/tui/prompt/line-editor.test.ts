@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { previousWordStart } from '../../../src/tui/prompt/edit-buffer.ts'
 import { type EditorState, initialEditorState, MAX_HISTORY, reduceKeys, takeEffects } from '../../../src/tui/prompt/line-editor.ts'
@@ -49,7 +49,7 @@ describe('editing keys', () => {
     expect(shown(type(keys))).toBe(line)
   })
 
-  it('for any input, the cursor stays inside the line and never splits a surrogate pair', () => {
+  it('for any input, the cursor stays inside the line and never splits a surrogate pair', async () => {
     const key = fc.constantFrom(
       'a',
       ' ',
@@ -73,7 +73,7 @@ describe('editing keys', () => {
       '\x12',
       '\x03',
     )
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(key, { maxLength: 40 }), (keys) => {
         const { line, cursor } = keys.reduce((state, one) => type(one, state), initialEditorState(['put a 1', 'get 😀']))
         expect(cursor).toBeGreaterThanOrEqual(0)

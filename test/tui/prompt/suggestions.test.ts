@@ -68,7 +68,7 @@ describe('the next tour step', () => {
     const apart = { ...broken, banner, predicted, ring, impairedLinks: sides }
     const steps: (string | null)[] = []
     const tried = new Set<string>()
-    for (let scene = apart; steps.length < 5; ) {
+    for (let scene = apart; steps.length < 5;) {
       const step = nextTourStep(scene, { ...fresh, tried })
       steps.push(step)
       for (const { id, line } of tourSteps(scene)) if (line === step) tried.add(id)

@@ -3,7 +3,7 @@
 import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterAll, describe, expect, it } from 'vitest'
 import { emptyScene, type Scene, startingNode } from '../../../src/events/scene/scene.ts'
 import { reduceScene } from '../../../src/events/scene/scene-reducer.ts'
@@ -41,7 +41,7 @@ describe('a recorded run', () => {
   it('seeking from any position gives the scene built from the events up to that time', async () => {
     const recording = await openRecording(FIXTURE, () => {}, SMALL)
     const { nowNs } = recording.end
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.integer({ min: 0, max: nowNs }), { minLength: 1, maxLength: 12 }), (cursors) => {
         for (const cursor of cursors) {
           recording.seek(cursor)

@@ -3,7 +3,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import widestRow from '../../../src/tui/render/cached-widest-line.ts'
 import { parseEventLine } from '../../../src/tui/replay/event-parser.ts'
@@ -108,7 +108,7 @@ describe('a frame', () => {
     const path = join(folder, 'events.jsonl')
     try {
       await fc.assert(
-        fc.asyncProperty(fc.array(fc.tuple(fc.nat(), fc.nat(), junk), { minLength: 1, maxLength: 30 }), async (changes) => {
+        fc.property(fc.array(fc.tuple(fc.nat(), fc.nat(), junk), { minLength: 1, maxLength: 30 }), async (changes) => {
           const odd = [...lines]
           for (const [line, place, value] of changes) {
             const at = line % odd.length

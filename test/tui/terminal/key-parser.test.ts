@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { type Key, KeyParser } from '../../../src/tui/terminal/key-parser.ts'
 import { codePoint } from '../../code-point.ts'
@@ -116,8 +116,8 @@ describe('chunk boundaries', () => {
     fc.string({ unit: codePoint, maxLength: 6 }),
   )
 
-  it('any bytes, split anywhere, give the same keys', () => {
-    fc.assert(
+  it('any bytes, split anywhere, give the same keys', async () => {
+    await fc.assert(
       fc.property(fc.array(piece, { maxLength: 12 }), fc.array(fc.nat(), { maxLength: 6 }), (pieces, cuts) => {
         const all = bytes(pieces.join(''))
         const at = [0, ...cuts.map((cut) => cut % (all.length + 1)).sort((a, b) => a - b), all.length]

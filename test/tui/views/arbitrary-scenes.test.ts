@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { emptyScene } from '../../../src/events/scene/scene.ts'
 import { rowWidth } from '../../../src/tui/style/styled-text.ts'
@@ -24,8 +24,8 @@ describe('every view', () => {
     ])
   })
 
-  it('never exceeds its area for any scene, and never scrolls out of sight', () => {
-    fc.assert(
+  it('never exceeds its area for any scene, and never scrolls out of sight', async () => {
+    await fc.assert(
       fc.property(anyScene, state, area, fc.boolean(), (scene, typed, size, twin) => {
         const style = twin ? ascii : unicode
         for (const view of views) {

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { Scene } from '../../../src/events/scene/scene.ts'
 import type { NodeDetails } from '../../../src/lab/node-details-types.ts'
@@ -64,9 +64,9 @@ test("a node's events include reports about it, its faults, and repairs of all n
   ])
 })
 
-test('never exceeds its area', () => {
+test('never exceeds its area', async () => {
   const anyArea = fc.record({ columns: fc.integer({ min: 1, max: 220 }), rows: fc.integer({ min: 1, max: 60 }) })
-  fc.assert(
+  await fc.assert(
     fc.property(anyScene, anyArea, (arbitrary, area) => {
       const rows = rowsOf(arbitrary, 'n1', area)
       expect(rows.length).toBeLessThanOrEqual(area.rows)

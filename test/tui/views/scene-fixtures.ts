@@ -1,5 +1,5 @@
 /** Scenes made by hand, and any scene at all. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { ImpairedLink, MessageRecord } from '../../../src/events/event-types.ts'
 import { emptyScene, type NodeScene, type Scene } from '../../../src/events/scene/scene.ts'
 import type { LogStrip } from '../../../src/protocol/display-types.ts'

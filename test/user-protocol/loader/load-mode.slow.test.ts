@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { compileFunction } from 'node:vm'
 import { parse } from 'acorn'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { loadLabs, readLabs } from '../../../src/lab/suites/lab-loader.ts'
 import { loadMode } from '../../../src/modes/load-mode.ts'
@@ -148,7 +148,7 @@ it('true constants, local variables and long finite loops are accepted', async (
   expect([start(mode), start(mode)]).toEqual(Array(2).fill(['n1 a.ts:7: 2 a b 0 1']))
 })
 
-it('instrumented code computes the same result and keeps its line numbers', () => {
+it('instrumented code computes the same result and keeps its line numbers', async () => {
   const { statement } = fc.letrec<{ statement: string }>((tie) => ({
     statement: fc.oneof(
       { maxDepth: 3 },
@@ -170,7 +170,7 @@ it('instrumented code computes the same result and keeps its line numbers', () =
         ),
     ),
   }))
-  fc.assert(
+  await fc.assert(
     fc.property(statement, (body) => {
       const code = `let n=1;${body}`
       const changed = instrument(code, parse(code, { ecmaVersion: 'latest', locations: true }))

@@ -1,5 +1,5 @@
 /** Tests the commands, options and settings that a protocol declares, without starting processes. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { type Definition, protocol } from 'splitbrain/protocol'
 import { expect, test } from 'vitest'
 import tally from '../../../examples/tally.ts'
@@ -21,14 +21,14 @@ const parse = (line: string, mode = tallyMode): unknown => {
   return parsed.ok ? parsed.command : parsed.error.message
 }
 
-test('any list of numbers and options parses back to the same values', () => {
+test('any list of numbers and options parses back to the same values', async () => {
   const lines = fc.tuple(fc.array(fc.integer(), { minLength: 1 }), fc.integer({ min: 1, max: 99 }), fc.boolean())
   const property = fc.property(lines, ([amounts, times, dry]) => {
     expect(parse(`count ${amounts.join(' ')} times=${times}${dry ? ' dry' : ''}`)).toMatchObject({
       typed: { values: { amounts, times, dry } },
     })
   })
-  fc.assert(property, { numRuns: 30 })
+  await fc.assert(property, { numRuns: 30 })
 })
 
 test.each([

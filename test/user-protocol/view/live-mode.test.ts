@@ -1,6 +1,6 @@
 /** Tests what a user's protocol adds to the live lab, without starting processes. */
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { type Definition, protocol } from 'splitbrain/protocol'
 import { describe, expect, test } from 'vitest'
 import { COMMANDS, commandsOf, isOperation } from '../../../src/lab/language/commands/command-table.ts'
@@ -83,12 +83,12 @@ describe('the language', () => {
     ])
   })
 
-  test('typed arguments arrive unchanged, and other text is refused without an exception', () => {
+  test('typed arguments arrive unchanged, and other text is refused without an exception', async () => {
     const arrives = fc.property(fc.double({ noNaN: true, noDefaultInfinity: true }), fc.array(fc.integer()), (amount, note) => {
       expect(parse(`push ${amount} ${JSON.stringify(note)}`)).toMatchObject({ command: { value: JSON.stringify({ amount, note }) } })
     })
-    fc.assert(arrives, { numRuns: 50 })
-    fc.assert(
+    await fc.assert(arrives, { numRuns: 50 })
+    await fc.assert(
       fc.property(fc.string(), (text) => typeof parse(`push ${text}`).ok === 'boolean'),
       { numRuns: 100 },
     )

@@ -2,7 +2,7 @@
 import { existsSync, mkdtempSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest'
 import { setStallAwareTimeout } from '../../../src/cluster/process/stall-aware-timeout.ts'
 import { RunClock } from '../../../src/util/io/run-clock.ts'
@@ -31,7 +31,7 @@ test('time keeps the pace of the host while the lease is renewed, and has the lo
   expect([node.nowMs(), node.wallMs(), node.lagMs, grantor.heldMs]).toEqual([650, Date.now() - 1_900, 1_900, 2_000])
 })
 
-test('all clocks of a run agree and always advance, however seldom they are read, also in slow motion', () => {
+test('all clocks of a run agree and always advance, however seldom they are read, also in slow motion', async () => {
   const step = fc.record({
     action: fc.constantFrom('renew', 'renew', 'real time', 'speed', 'nothing'),
     aheadMs: fc.integer({ min: -100, max: 200 }),
@@ -53,7 +53,7 @@ test('all clocks of a run agree and always advance, however seldom they are read
     }
     vi.clearAllTimers()
   })
-  fc.assert(property, { numRuns: 40 })
+  await fc.assert(property, { numRuns: 40 })
 })
 
 test("a node's timer and a timeout of the lab expire by dilated time", () => {

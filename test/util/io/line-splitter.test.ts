@@ -1,10 +1,10 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { LineSplitter } from '../../../src/util/io/line-splitter.ts'
 
-test('lines and byte offsets do not depend on the chunks, and an overlong line loses only its text', () => {
+test('lines and byte offsets do not depend on the chunks, and an overlong line loses only its text', async () => {
   const texts = fc.array(fc.string({ unit: fc.constantFrom('a', 'å', '😀', '\r'), minLength: 1 }))
-  fc.assert(
+  await fc.assert(
     fc.property(texts, fc.integer({ min: 1, max: 30 }), (lines, size) => {
       const bytes = Buffer.from(lines.join('\n'))
       const splitter = new LineSplitter({ maxLength: 12 })

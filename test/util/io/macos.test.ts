@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { parsePs } from '../../../src/util/io/macos.ts'
 
@@ -14,10 +14,10 @@ test("reads the columns of Apple's ps, and leaves out other lines", () => {
   ])
 })
 
-test('reads every CPU time exactly', () => {
+test('reads every CPU time exactly', async () => {
   const readsBack = fc.property(fc.nat(), (ticks) => {
     const time = `${Math.floor(ticks / 6000)}:${((ticks % 6000) / 100).toFixed(2).padStart(5, '0')}`
     expect(parsePs(`7 1 R 4 ${time} Thu Jan  1 00:00:00 1970`).get(7)?.cpuTicks).toBe(ticks)
   })
-  fc.assert(readsBack)
+  await fc.assert(readsBack)
 })

@@ -2,7 +2,7 @@
 import { existsSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterAll, afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { SlowMotionTransit } from '../../../src/network/udp/slow-motion-transit.ts'
 import { SkewedClock } from '../../../src/runtime/process/skewed-clock.ts'
@@ -33,7 +33,7 @@ test('without a change, lab time is host time and no file is written', async () 
   expect(existsSync(clock.shareWith('n1').speedFile ?? '')).toBe(false)
 })
 
-test('all clocks of a run agree and never go back, however seldom they are read and whenever they join', () => {
+test('all clocks of a run agree and never go back, however seldom they are read and whenever they join', async () => {
   const step = fc.record({
     speed: fc.option(fc.constantFrom(1, 0.3, 1 / 20, 1 / 1000)),
     ms: fc.integer({ min: 0, max: 300 }),
@@ -54,7 +54,7 @@ test('all clocks of a run agree and never go back, however seldom they are read 
     }
     vi.clearAllTimers()
   })
-  fc.assert(property, { numRuns: 40 })
+  await fc.assert(property, { numRuns: 40 })
 })
 
 test('a timer of another process fires at its lab time, when the speed falls and rises while it waits', () => {

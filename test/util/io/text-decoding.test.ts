@@ -1,5 +1,5 @@
 import { gzipSync } from 'node:zlib'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { decodeStream, decodeText, encodeText, type StreamOptions, TextDecodingError } from '../../../src/util/io/text-decoding.ts'
 import { codePoint } from '../../code-point.ts'
@@ -38,7 +38,7 @@ describe.each(ENCODINGS)('%s', (_, encode) => {
 
   it('decodes the same text for any chunk boundaries', async () => {
     const start = 'plain text\n'.repeat(400)
-    const property = fc.asyncProperty(fc.string({ unit: codePoint }), fc.integer({ min: 1, max: 9 }), async (end, size) => {
+    const property = fc.property(fc.string({ unit: codePoint }), fc.integer({ min: 1, max: 9 }), async (end, size) => {
       expect(await streamed(encode(start + end), size)).toBe(start + end)
     })
     await fc.assert(property, { numRuns: 8 })
@@ -70,7 +70,7 @@ describe('non-text input', () => {
     expect(() => decodeText(packed, 'windows-1252')).toThrow('is compressed')
   })
 
-  it('any bytes either throw TextDecodingError or round-trip unchanged', () => {
+  it('any bytes either throw TextDecodingError or round-trip unchanged', async () => {
     const property = fc.property(fc.uint8Array({ maxLength: 40 }), (bytes) => {
       try {
         expect(encodeText(decodeText(bytes, 'windows-1252'))).toEqual(Buffer.from(bytes))
@@ -78,7 +78,7 @@ describe('non-text input', () => {
         if (!(error instanceof TextDecodingError)) throw error
       }
     })
-    fc.assert(property, { numRuns: 500 })
+    await fc.assert(property, { numRuns: 500 })
   })
 })
 

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { runInNewContext } from 'node:vm'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it, vi } from 'vitest'
 import { cachedOutput } from '../../../src/util/io/transpiler/output-cache.ts'
 import { OUTPUT_VERSION, transpile } from '../../../src/util/io/transpiler/transpile.ts'
@@ -21,10 +21,10 @@ const STATEMENTS = [
   '/* a_comment */ at(0)',
 ]
 
-it('keeps every call on its line, and the result of the program', () => {
+it('keeps every call on its line, and the result of the program', async () => {
   vi.stubEnv('XDG_STATE_HOME', folderWith({}))
-  const gaps = fc.infiniteStream(fc.constantFrom(' ', '\n', '\n\n  '))
-  fc.assert(
+  const gaps = fc.iterator(fc.constantFrom(' ', '\n', '\n\n  '), { minLength: Infinity })
+  await fc.assert(
     fc.property(fc.array(fc.constantFrom(...STATEMENTS), { maxLength: 6 }), gaps, (statements, gap) => {
       const text = statements.map((one, at) => one.replace(/\$(?!\{)/g, String(at))).join(';_')
       const lines = text.replaceAll('_', () => gap.next().value).split('\n')

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { type MarkdownBlock, readBlocks } from '../../../src/util/markdown/block-parser.ts'
 import { SLOW } from '../../quick-tier.ts'
@@ -67,7 +67,7 @@ describe('Markdown blocks', () => {
     expect(fencesIn(read(text)).map(({ line, info, body, closed }) => ({ line, info, body, closed }))).toEqual(expected)
   })
 
-  it('for any text, blocks are in order and each code line is a suffix of its source line', () => {
+  it('for any text, blocks are in order and each code line is a suffix of its source line', async () => {
     const pieces = [
       '# a',
       '- ',
@@ -92,7 +92,7 @@ describe('Markdown blocks', () => {
     const text = fc
       .array(fc.oneof(fc.constantFrom(...pieces, '\n', '\n'), fc.string({ maxLength: 3 })), { maxLength: 40 })
       .map((all) => all.join(''))
-    fc.assert(
+    await fc.assert(
       fc.property(text, (source) => {
         const lines = source.split('\n')
         const blocks = readBlocks(lines)

@@ -1,6 +1,5 @@
 /** Gives each step of a space-time diagram its row and its label. Concurrent steps share a row if their labels leave room. */
 import { type Columns, columnOf, type DiagramLabel, LABEL_GAP } from '../../../report/diagram/space-time-diagram.ts'
-import { groupBy } from '../../../util/group-by.ts'
 import type { DrawnRun, DrawnStep } from '../../diagram/drawn-run.ts'
 import { fittingText, textWidth } from '../picture/text-width.ts'
 
@@ -26,8 +25,8 @@ interface Span {
 }
 
 export function placeSteps(run: DrawnRun, room: Room, clockOf: (step: DrawnStep) => string | undefined): Map<DrawnStep, PlacedStep> {
-  const received = groupBy(run.messages, ({ receive }) => receive)
-  const sent = groupBy(run.messages, ({ send }) => send)
+  const received = Map.groupBy(run.messages, ({ receive }) => receive)
+  const sent = Map.groupBy(run.messages, ({ send }) => send)
   const placed = new Map<DrawnStep | null | undefined, PlacedStep>()
   const latest = new Map<string | null, DrawnStep>()
   const rows: Span[][] = []

@@ -32,7 +32,7 @@ export function AboutDialog({ onClose }: { onClose(): void }): JSX.Element {
       <p>Everything runs in your browser. The page sends nothing anywhere.</p>
       <h3>Real processes</h3>
       <p>
-        You need Linux, macOS or WSL, and Node 20.19 or newer. Ask the person who gave you this page for Splitbrain's source code. In its
+        You need Linux, macOS or WSL, and Node 26 or newer. Ask the person who gave you this page for Splitbrain's source code. In its
         folder, type:
       </p>
       <pre>npm ci && npm start</pre>

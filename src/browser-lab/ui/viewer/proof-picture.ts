@@ -2,7 +2,6 @@
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { PictureArrow, PictureItem, PictureRow } from '../../../protocol/public/types.ts'
 import type { ProvingOperation } from '../../../report/recording/picture/played-run.ts'
-import { groupBy } from '../../../util/group-by.ts'
 import type { PictureScene } from '../../messages.ts'
 import { linkOf, stateOfLink } from '../picture/network.ts'
 
@@ -16,7 +15,7 @@ export interface ProofPicture {
 export function proofPicture(scene: PictureScene, proof: readonly ProvingOperation[]): ProofPicture {
   const numbered = proof.map((operation, at) => ({ ...operation, number: at + 1 }))
   const answered = numbered.flatMap(({ node, ...rest }) => (node === null ? [] : { ...rest, node }))
-  const arrows = [...groupBy(answered, ({ client, node }) => `${client} ${node}`).values()].flatMap((same): PictureArrow[] => {
+  const arrows = [...Map.groupBy(answered, ({ client, node }) => `${client} ${node}`).values()].flatMap((same): PictureArrow[] => {
     const last = same.at(-1)
     const label = same.map(({ number }) => number).join(', ')
     if (last === undefined) return []
@@ -25,7 +24,7 @@ export function proofPicture(scene: PictureScene, proof: readonly ProvingOperati
     return [{ from: last.client, to: last.node, label, style: last.contradicts ? 'bad' : earlierStyle }]
   })
   const itemOf = (text: string, contradicts: boolean): PictureItem => ({ text, style: contradicts ? 'bad' : undefined })
-  const nodes = [...groupBy(answered, ({ node }) => node)].map(([node, own]) => {
+  const nodes = [...Map.groupBy(answered, ({ node }) => node)].map(([node, own]) => {
     const holds = own.toReversed().map((operation) => itemOf(`${operation.number}: ${outcomeAtNode(operation)}`, operation.contradicts))
     return [node, { holds }] as const
   })

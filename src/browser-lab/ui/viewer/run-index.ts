@@ -4,7 +4,6 @@ import { emptyScene, type Scene } from '../../../events/scene/scene.ts'
 import { reduceScene } from '../../../events/scene/scene-reducer.ts'
 import type { PlayedRun, TimedText } from '../../../report/recording/picture/played-run.ts'
 import { partitionPoint } from '../../../util/binary-search.ts'
-import { groupBy } from '../../../util/group-by.ts'
 import type { PictureScene } from '../../messages.ts'
 import { STATE_WORDS } from '../picture/node-look.ts'
 
@@ -33,13 +32,13 @@ export class RunIndex {
       scene = apply(scene, event)
       if ((at + 1) % CHECKPOINT_EVERY === 0) this.#checkpoints.push(scene)
     }
-    this.steps = [...groupBy(texts, ({ atNs }) => atNs)]
+    this.steps = [...Map.groupBy(texts, ({ atNs }) => atNs)]
       .map(([atNs, lines]) => ({ atNs, text: [...new Set(lines.map(({ text }) => text))].join('\n') }))
       .sort((a, b) => a.atNs - b.atNs)
     this.messages = events
       .flatMap((event) => (event.type === 'messages' ? (event as EventOf<'messages'>).records : []))
       .sort((a, b) => a[0] - b[0])
-    this.#firstMessages = [...groupBy(this.messages, ([, from]) => from).values()].flatMap((sent) => sent.slice(0, 1))
+    this.#firstMessages = [...Map.groupBy(this.messages, ([, from]) => from).values()].flatMap((sent) => sent.slice(0, 1))
   }
 
   /** The scene keeps its identity while nothing changes, so that the picture need not be laid out for each frame. */

@@ -1,7 +1,7 @@
 /** Finds faults of a kafka node that Maelstrom does not look for: in committed offsets, in the order of sends, and in final polls. */
 import type { HistoryOperation } from '../../../history/operation-pairing.ts'
 import { isObject, parseExact } from '../../../util/exact-json.ts'
-import { addToGroup, groupBy } from '../../../util/group-by.ts'
+import { addToGroup } from '../../../util/group-by.ts'
 import { recordedNodeOf } from '../workload-operations.ts'
 import { describeSendOrder, type Gaps } from './anomalies.ts'
 import { clientOf, describeEntry, describeKey } from './findings.ts'
@@ -46,7 +46,7 @@ export function checkSendOrder(history: KafkaHistory, gaps: Gaps): void {
 export function checkFinalPolls(history: KafkaHistory, gaps: Gaps): void {
   const sends = appliedSends(history)
   const finals = history.acknowledged.filter(({ operation }) => operation.invoke.final)
-  for (const operations of groupBy(finals, ({ operation }) => operation.invoke.process).values()) {
+  for (const operations of Map.groupBy(finals, ({ operation }) => operation.invoke.process).values()) {
     const assign = operations.find((one) => one.f === 'assign')
     const polls = operations.filter((one) => one.f === 'poll')
     const lastPoll = polls.at(-1)?.operation
@@ -94,6 +94,7 @@ export function checkCommittedOffsets({ operations, acknowledged }: KafkaHistory
     const { operation } = one
     if (one.f === 'poll') {
       for (const [key, entries] of one.lists) {
+        // biome-ignore lint/complexity/useMathMinMax: Math.max takes no bigint.
         const offset = entries.reduce((highest, entry) => (entry.offset > highest ? entry.offset : highest), 0n)
         const sentAt = entries.reduce((latest, { message }) => Math.max(latest, message.sends[0]?.begin ?? -1), -1)
         if (entries.length > 0) addToGroup(byKey, key, { operation, offset, sentAt })

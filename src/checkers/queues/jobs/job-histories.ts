@@ -2,7 +2,6 @@
 import { isEarlierWrite } from '../../../history/earlier-run-writes.ts'
 import type { HistoryOperation } from '../../../history/operation-pairing.ts'
 import { parseReceipt } from '../../../models/operations.ts'
-import { groupBy } from '../../../util/group-by.ts'
 import { unsequencedSendsOf } from '../../explain/duplicate-writes.ts'
 import { formatHistoryValue } from '../../explain/value-format.ts'
 
@@ -98,7 +97,7 @@ function jobsOf(operations: readonly HistoryOperation[]): Job[] {
 /** Gives each job without an acknowledged push one of unknown outcome that fits it, and returns the rest. */
 function claimPushes(jobs: readonly Job[], indeterminate: readonly HistoryOperation[]): HistoryOperation[] {
   const copies = indeterminate.flatMap(unansweredCopiesOf)
-  const byText = groupBy(copies, ({ invoke }) => invoke.value)
+  const byText = Map.groupBy(copies, ({ invoke }) => invoke.value)
   const unpushed = jobs.filter(({ pushes }) => pushes.length === 0).sort((a, b) => provenAt(a) - provenAt(b))
   const hasUndelivered = unpushed.some(({ deliveries }) => deliveries.length === 0)
   for (const job of unpushed) {

@@ -135,7 +135,7 @@ export class CycleFinder {
       else queue.push(vertex)
     }
     follow(seed)
-    for (let head = 0; this.#visitedIn.get(goal) !== search; ) {
+    for (let head = 0; this.#visitedIn.get(goal) !== search;) {
       const vertex = junctions.pop() ?? queue[head++]
       if (vertex === undefined) return null
       for (let edge = graph.firstEdge(vertex); edge !== NONE; edge = graph.nextEdge(edge)) {

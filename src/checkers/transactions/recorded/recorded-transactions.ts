@@ -2,7 +2,6 @@
 import type { HistoryEvent } from '../../../history/event-types.ts'
 import type { HistoryOperation } from '../../../history/operation-pairing.ts'
 import { WHOLE_TRANSACTIONS } from '../../../models/transactions.ts'
-import { groupBy } from '../../../util/group-by.ts'
 import { formatHistoryValue } from '../../explain/value-format.ts'
 import { describeClient } from '../../explain/violation-phrases.ts'
 import { accessesOf, type KeyAccess, versionOf } from './key-accesses.ts'
@@ -45,7 +44,7 @@ export function isWholeTransaction({ f, about }: HistoryEvent): boolean {
 export function recordedTransactions(operations: readonly HistoryOperation[]): RecordedTransaction[] {
   const transactions: RecordedTransaction[] = []
   const counts = new Map<string, number>()
-  for (const group of groupBy(operations, (operation) => operation.invoke.txn ?? operation).values()) {
+  for (const group of Map.groupBy(operations, (operation) => operation.invoke.txn ?? operation).values()) {
     const [first] = group
     if (first === undefined) continue
     const kind = first.invoke.txn !== undefined ? 'interactive' : isWholeTransaction(first.invoke) ? 'whole' : 'plain'

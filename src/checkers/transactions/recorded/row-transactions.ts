@@ -6,7 +6,7 @@ import { matchesQuery, parseSelectQuery, type SelectQuery } from '../../../model
 import { decodeColumns } from '../../../models/tables/table-row.ts'
 import { INITIAL_VERSION } from '../../../models/transactions.ts'
 import { detailsInFacts } from '../../../protocol/result-details.ts'
-import { addToGroup, groupBy } from '../../../util/group-by.ts'
+import { addToGroup } from '../../../util/group-by.ts'
 import { valueTextOf } from '../../operation-helpers.ts'
 import type { KeyAccess } from './key-accesses.ts'
 import { finalWrites, type RecordedTransaction } from './recorded-transactions.ts'
@@ -27,8 +27,8 @@ export function withRows(
     }
   if (reports.size === 0) return transactions
   const written = new Set([...reports.values()].flatMap(({ writes }) => writes.map(({ key }) => key)))
-  const keysByFragment = groupBy([...written], (key) => splitRowKey(key).fragment)
-  const gets = groupBy(internal.filter(isVersionedGet), ({ invoke }) => invoke.client)
+  const keysByFragment = Map.groupBy([...written], (key) => splitRowKey(key).fragment)
+  const gets = Map.groupBy(internal.filter(isVersionedGet), ({ invoke }) => invoke.client)
   return transactions.flatMap((transaction) => {
     const [first] = transaction.operations
     if (first === undefined || transaction.kind === 'whole') return [transaction]

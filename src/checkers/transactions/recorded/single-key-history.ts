@@ -7,7 +7,7 @@ import type { HistoryEvent } from '../../../history/event-types.ts'
 import { type HistoryOperation, pairOperations } from '../../../history/operation-pairing.ts'
 import { modeStoreOf } from '../../../models/mode-stores.ts'
 import { formatListElement, listKey } from '../../../models/transactions.ts'
-import { addToGroup, groupBy } from '../../../util/group-by.ts'
+import { addToGroup } from '../../../util/group-by.ts'
 import { ASSUMED_WRITE } from '../../operation-helpers.ts'
 import { type Interval, indexIntervals } from './interval-index.ts'
 import type { KeyAccess } from './key-accesses.ts'
@@ -52,7 +52,7 @@ export function singleKeyHistory(history: readonly HistoryEvent[]): SingleKeyHis
   const lists = recordedLists(transactions)
   const blindSpots = findBlindSpots(transactions, lists)
   const appendResults = new Map<string, AppendResults>()
-  const listWrites = groupBy(
+  const listWrites = Map.groupBy(
     transactions.flatMap(({ outcome, writes }) => (outcome === 'ok' ? [...writes.values()].filter(({ key }) => lists.has(key)) : [])),
     ({ key }) => key,
   )

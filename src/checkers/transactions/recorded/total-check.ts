@@ -3,7 +3,7 @@
  * write is a deposit: it moves the expected sum by its amount, or, if that is not known, the next reading sets the sum anew.
  */
 import Big from 'big.js'
-import { addToGroup, groupBy } from '../../../util/group-by.ts'
+import { addToGroup } from '../../../util/group-by.ts'
 import { plural } from '../../../util/plural.ts'
 import type { Verdict } from '../../checker.ts'
 import { formatHistoryValue } from '../../explain/value-format.ts'
@@ -52,7 +52,7 @@ export function judgeTotals(transactions: readonly RecordedTransaction[], deadli
   let judged = 0
   let overlapped = 0
   let lastSum: Big | null = null
-  for (const group of groupBy(readings, (reading) => JSON.stringify(keysOf(reading))).values()) {
+  for (const group of Map.groupBy(readings, (reading) => JSON.stringify(keysOf(reading))).values()) {
     if (performance.now() > deadlineMs) return { verdict: 'unknown', why: 'the time ran out before all totals were checked', witness: [] }
     const ledger = new Ledger(
       (group[0]?.reads ?? []).flatMap(({ key }) => changes.get(key) ?? []),
@@ -89,7 +89,7 @@ export function judgeTotals(transactions: readonly RecordedTransaction[], deadli
 function describeDeposits(changes: ReadonlyMap<string, readonly BalanceChange[]>, totals: readonly Reading[]): string {
   let start = totals.reduce((first, { begin }) => Math.min(first, begin), Number.POSITIVE_INFINITY)
   const depositors: RecordedTransaction[] = []
-  for (const [writer, own] of groupBy([...changes.values()].flat(), ({ writer }) => writer)) {
+  for (const [writer, own] of Map.groupBy([...changes.values()].flat(), ({ writer }) => writer)) {
     if (sumOf(own.map(({ amount }) => amount))?.eq(0) !== true) depositors.push(writer)
     else if (writer.kind !== 'plain') start = Math.min(start, writer.commitBegin)
   }
@@ -121,7 +121,7 @@ class Ledger {
 
   constructor(changes: readonly BalanceChange[], versionsOf: (key: string) => KeyVersions) {
     const deposits: Deposit[] = []
-    for (const [{ commitBegin, end }, own] of groupBy(changes, ({ writer }) => writer)) {
+    for (const [{ commitBegin, end }, own] of Map.groupBy(changes, ({ writer }) => writer)) {
       const amount = sumOf(own.map((change) => change.amount))
       if (amount?.eq(0) !== true) deposits.push({ begin: commitBegin, end, changes: own, amount })
     }
@@ -169,7 +169,7 @@ function totalsOf({ outcome, accesses, begin, name }: RecordedTransaction): Read
   const reads = (firstWrite === -1 ? accesses : accesses.slice(0, firstWrite)).filter(
     ({ operation }) => operation.f === 'total' && operation.outcome === 'ok',
   )
-  return [...groupBy(reads, ({ operation }) => operation)].map(([{ end }, own]) => ({ name, begin, end, reads: own, isSnapshot: true }))
+  return [...Map.groupBy(reads, ({ operation }) => operation)].map(([{ end }, own]) => ({ name, begin, end, reads: own, isSnapshot: true }))
 }
 
 /** Returns the keys of a transaction that moves money among them, by `pay` or by reading and writing them. */

@@ -3,7 +3,6 @@ import type { HistoryOperation } from '../../../history/operation-pairing.ts'
 import { isTransactionControl } from '../../../history/transaction-numbering.ts'
 import { parseRowAccesses } from '../../../models/tables/row-accesses.ts'
 import { readVersionFact } from '../../../models/transactions.ts'
-import { groupBy } from '../../../util/group-by.ts'
 import { plural } from '../../../util/plural.ts'
 import { KEY_OPERATIONS, transferOf } from './key-accesses.ts'
 import type { RecordedTransaction } from './recorded-transactions.ts'
@@ -19,7 +18,7 @@ export function unjudgedSteps(transactions: readonly RecordedTransaction[]): str
       ? []
       : transaction.operations.filter((operation) => !isJudged(operation, transaction)).map(({ f }) => ({ f, name: transaction.name })),
   )
-  return [...groupBy(steps, ({ f }) => f)].map(([f, [first, ...more]]) => {
+  return [...Map.groupBy(steps, ({ f }) => f)].map(([f, [first, ...more]]) => {
     const others = more.length > 0 ? ` and ${plural(more.length, 'other')}` : ''
     return `the ${f} of ${first?.name}${others} is not judged: the history does not tell what it read or wrote`
   })

@@ -46,7 +46,7 @@ function commonStops(earlier: Outline, today: Outline): readonly Pair[] {
   for (const [i, row] of [...best.entries()].reverse())
     for (let j = today.length - 1; j >= 0; j--) row[j] = Math.max(weightOfPair(i, j), weightFrom(i + 1, j), weightFrom(i, j + 1))
   const pairs: Pair[] = []
-  for (let [i, j] = [0, 0]; i < earlier.length && j < today.length; ) {
+  for (let [i, j] = [0, 0]; i < earlier.length && j < today.length;) {
     if (weightFrom(i, j) === weightOfPair(i, j)) pairs.push([i++, j++])
     else if (weightFrom(i, j) === weightFrom(i, j + 1)) j++
     else i++

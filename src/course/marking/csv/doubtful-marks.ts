@@ -1,5 +1,4 @@
 /** Warns of points in the table that may count although the teacher did not mean them to, or the other way round. */
-import { groupBy } from '../../../util/group-by.ts'
 import { copiedRowCount, isDecided, markedCellOf, type StoredRow } from './stored-row.ts'
 import { countedRows, numberOf } from './totals.ts'
 import { LAB_COLUMN } from './writer.ts'
@@ -16,14 +15,14 @@ interface LabWork {
 /** `assigned` are the labs of this run. */
 export function doubtsAbout(rows: readonly StoredRow[], assigned: readonly string[]): string[] {
   const ofLabs = rows.filter((row) => row.get(LAB_COLUMN) !== '')
-  const work = [...groupBy(ofLabs, ({ student }) => student)].flatMap(([student, own]) =>
-    [...groupBy(own, (row) => row.get(LAB_COLUMN))].map(([lab, all]): LabWork => {
+  const work = [...Map.groupBy(ofLabs, ({ student }) => student)].flatMap(([student, own]) =>
+    [...Map.groupBy(own, (row) => row.get(LAB_COLUMN))].map(([lab, all]): LabWork => {
       const marked = all.filter(({ isTeachers }) => !isTeachers)
       return { student, lab, all, counted: countedRows(marked, (row) => Number(row.get('handin'))) }
     }),
   )
-  const byLab = groupBy(work, ({ lab }) => lab)
-  const doubts = [...groupBy(work, ({ student }) => student).values()].flatMap((own) => {
+  const byLab = Map.groupBy(work, ({ lab }) => lab)
+  const doubts = [...Map.groupBy(work, ({ student }) => student).values()].flatMap((own) => {
     const counted = own.flatMap((one) => one.counted)
     return own.flatMap((one) => {
       const ofRows = one.all.flatMap((row) => doubtAbout(row, counted, assigned) ?? [])

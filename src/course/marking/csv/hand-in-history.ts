@@ -2,7 +2,6 @@
  * Relates the work in the folder to the hand-ins in the table. The hand-in with the highest number counts, so the work in the folder gets
  * that number. A teacher's decision stands until the student's solution or its result changes.
  */
-import { groupBy } from '../../../util/group-by.ts'
 import type { MarkRow } from '../mark-row.ts'
 import type { HandInIdentity } from '../marking-types.ts'
 import { copiedRowCount, isDecided, markedCellOf, type StoredRow, updateMarkedCell } from './stored-row.ts'
@@ -23,7 +22,7 @@ export class HandInHistory {
 
   constructor(rows: readonly StoredRow[]) {
     const marked = rows.filter(({ isTeachers }) => !isTeachers)
-    this.#rows = new Map(groupBy(marked, (row) => keyOf(row.student, row.get(LAB_COLUMN))))
+    this.#rows = new Map(Map.groupBy(marked, (row) => keyOf(row.student, row.get(LAB_COLUMN))))
   }
 
   /** Lets a hand-in count if the table has it. */
@@ -107,7 +106,7 @@ export class HandInHistory {
 
   /** Returns the latest first. */
   #handInsOf(student: string, lab: string): HandIn[] {
-    const byNumber = groupBy(this.#rows.get(keyOf(student, lab)) ?? [], (row) => Number(row.get('handin')))
+    const byNumber = Map.groupBy(this.#rows.get(keyOf(student, lab)) ?? [], (row) => Number(row.get('handin')))
     return [...byNumber].sort(([a], [b]) => b - a).map(([, rows]) => rows)
   }
 

@@ -1,6 +1,5 @@
 /** In-memory model of the marks CSV. A later marking run extends the table without losing existing rows or columns. */
 
-import { groupBy } from '../../../util/group-by.ts'
 import { type MarkRow, sanitiseLine } from '../mark-row.ts'
 import type { HandInIdentity, StudentName } from '../marking-types.ts'
 import { doubtsAbout } from './doubtful-marks.ts'
@@ -141,7 +140,7 @@ export class MarksTable {
   get marked(): ReadonlySet<string> {
     const works = this.#existingRows.map((cells) => ({ work: this.#cell(cells, 'work'), open: this.#isUnmarked(cells) }))
     const open = new Set(works.flatMap((one) => (one.open ? [one.work] : [])))
-    for (const [work, rows] of groupBy(this.#storedRows(), (row) => row.get('work')))
+    for (const [work, rows] of Map.groupBy(this.#storedRows(), (row) => row.get('work')))
       if (rows.some((row) => markedCellOf(row).rowCount > rows.length)) open.add(work)
     return new Set(works.flatMap(({ work }) => (work === '' || open.has(work) ? [] : [work])))
   }
@@ -163,7 +162,7 @@ export class MarksTable {
 
   /** The students of this run as the folder names them, by their name in the table. */
   get namesInFolder(): ReadonlyMap<string, readonly StudentName[]> {
-    return groupBy(this.#run?.names ?? [], (name) => this.#withAlias(name).student)
+    return Map.groupBy(this.#run?.names ?? [], (name) => this.#withAlias(name).student)
   }
 
   /** The rows that count towards a total. A row of the teacher's counts only if it names a lab, since it may be a total itself. */
@@ -196,7 +195,7 @@ export class MarksTable {
       return student === name ? labelled : this.#withCell(labelled, STUDENT_COLUMN, student)
     })
     this.#beginRun(handIns, names)
-    const rowsByStudent = groupBy(this.#existingRows, (cells) => this.#studentOf(cells))
+    const rowsByStudent = Map.groupBy(this.#existingRows, (cells) => this.#studentOf(cells))
     for (const { student, earlierName, work, earlierWork } of handIns) {
       const own = rowsByStudent.get(student) ?? []
       const has = (column: OwnColumn, text: string): boolean => own.some((cells) => this.#cell(cells, column) === text)
@@ -375,7 +374,7 @@ export class MarksTable {
   }
 
   #handIns(rows: readonly Cells[] = this.#existingRows): ReadonlyMap<string, readonly HandIn<Cells>[]> {
-    const students = groupBy(rows, (cells) => {
+    const students = Map.groupBy(rows, (cells) => {
       const lab = this.#cell(cells, LAB_COLUMN)
       return lab === '' ? this.#cell(cells, 'student') : `${this.#studentOf(cells)} (${lab})`
     })

@@ -1,5 +1,4 @@
 /** Warns of rows in one table whose points cannot be compared, or would be added up wrongly. */
-import { groupBy } from '../../../util/group-by.ts'
 import { LAB_COLUMN, type OwnColumn, SIMULATED_COLUMN, TITLE_COLUMN } from './writer.ts'
 
 /** Returns the row's cell in a column. */
@@ -17,7 +16,7 @@ export function mixtureWarnings(rows: readonly Row[]): readonly string[] {
   ]
   const titled = rows.filter((row) => row(TITLE_COLUMN) !== '')
   const ambiguous = (column: OwnColumn, other: OwnColumn): [string, string[]][] =>
-    [...groupBy(titled, (row) => row(column))].flatMap(([name, own]) =>
+    [...Map.groupBy(titled, (row) => row(column))].flatMap(([name, own]) =>
       valuesOf(own, other).length > 1 ? [[name, valuesOf(own, other)]] : [],
     )
   return [

@@ -1,6 +1,5 @@
 /** Formats the totals for the import of Moodle or Canvas. Both find a student by the id in the names of their archive. */
 import { UsageError } from '../../../lab/usage-error.ts'
-import { groupBy } from '../../../util/group-by.ts'
 import type { StudentName } from '../marking-types.ts'
 import { type Platform, splitPlatformId } from '../submissions/platform-names.ts'
 import { type StoredMark, type StudentTotal, totalsOf } from './totals.ts'
@@ -54,7 +53,7 @@ export function platformGrades(
     const name = nameOnPlatform(own.student, namesInFolder.get(own.student) ?? [], platform)
     return { ...own, name, id: splitPlatformId(name ?? '').id }
   })
-  const byId = groupBy(students, ({ id }) => id)
+  const byId = Map.groupBy(students, ({ id }) => id)
   const whyLeftOut = ({ student, id, total, points, note }: (typeof students)[number]): string | null => {
     if (!namesInFolder.has(student))
       return 'only a file of this run tells which platform an id is from. Mark the whole archive, or enter the grade by hand'

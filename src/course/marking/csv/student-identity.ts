@@ -1,5 +1,4 @@
 /** Keeps each student one person in the table, although a spreadsheet, a platform or the teacher may have changed the name. */
-import { groupBy } from '../../../util/group-by.ts'
 import type { HandInIdentity } from '../marking-types.ts'
 import { splitPlatformId } from '../submissions/platform-names.ts'
 import type { StoredRow } from './stored-row.ts'
@@ -19,7 +18,7 @@ export function identifyStudents(rows: readonly StoredRow[], handIns: readonly H
     handIns.filter(({ platform }) => platform !== undefined).map(({ student }) => [splitPlatformId(student).id, student]),
   )
   const ownerOf = (row: StoredRow): string | undefined => ownerOfWork.get(row.get('work'))
-  for (const [owner, own] of groupBy(rows, ownerOf)) {
+  for (const [owner, own] of Map.groupBy(rows, ownerOf)) {
     const [name = '', ...others] = new Set(own.map(({ student }) => student))
     if (owner === undefined || name === owner || others.length > 0) continue
     if (!present.has(name) && mayBeDamaged(name, owner)) continue
@@ -33,7 +32,7 @@ export function identifyStudents(rows: readonly StoredRow[], handIns: readonly H
   const aliases = new Map(renamed.map((row) => [row.get('student'), row.student]))
   const given = new Set(aliases.values())
   const warnings = new Set<string>()
-  for (const [name, own] of groupBy(rows, ({ student }) => student)) {
+  for (const [name, own] of Map.groupBy(rows, ({ student }) => student)) {
     if (given.has(name) || present.has(name)) continue
     const owners = new Set(own.flatMap((row) => ownerOf(row) ?? []))
     const { id } = splitPlatformId(name)
@@ -57,7 +56,7 @@ function onlyStudentOf(name: string, rows: readonly StoredRow[], handIns: readon
 
 function ownersOfWork(rows: readonly StoredRow[], handIns: readonly HandInIdentity[], present: ReadonlySet<string>): Map<string, string> {
   const owners = new Map(handIns.map(({ work, student }) => [work, student]))
-  for (const [work, own] of groupBy(rows, (row) => row.get('work'))) {
+  for (const [work, own] of Map.groupBy(rows, (row) => row.get('work'))) {
     const names = [...new Set(own.map(({ student }) => student))]
     const owner = names.find((name) => present.has(name)) ?? names[0] ?? ''
     if (work !== '' && !owners.has(work) && names.length > 1) owners.set(work, owner)
@@ -84,7 +83,7 @@ export function namesakeWarnings({ students }: Totals, present: ReadonlySet<stri
     const { name } = splitPlatformId(student)
     return lettersOf(name) || name
   }
-  return [...groupBy(students, ({ student }) => keyOf(student)).values()].flatMap((alike) => {
+  return [...Map.groupBy(students, ({ student }) => keyOf(student)).values()].flatMap((alike) => {
     const names = alike.map(({ student }) => student)
     const labs = alike.flatMap(({ points }) => points.flatMap((one, lab) => (one === 'missing' ? [] : lab)))
     const areDistinct =

@@ -1,5 +1,4 @@
 /** Adds up the table of marks: for each student, the latest hand-in of each lab. */
-import { groupBy } from '../../../util/group-by.ts'
 import { type CsvDialect, formatCsvHeader, formatCsvLine, LAB_COLUMN, textCell } from './writer.ts'
 
 /** The cells of a row that its total needs. */
@@ -34,7 +33,7 @@ const UNNAMED = 'unnamed lab'
 
 /** `assigned` are labs that get a column even if nobody has handed them in. */
 export function totalsOf(marks: readonly StoredMark[], assigned: readonly string[]): Totals {
-  const students = [...groupBy(marks, ({ student }) => student)].map(([student, own]) => ({
+  const students = [...Map.groupBy(marks, ({ student }) => student)].map(([student, own]) => ({
     student,
     byLab: pointsByLab(own),
     late: lateLabsOf(own),
@@ -59,7 +58,7 @@ export function totalsOf(marks: readonly StoredMark[], assigned: readonly string
 
 function pointsByLab(own: readonly StoredMark[]): ReadonlyMap<string, number | null> {
   const named = own.filter(({ lab }) => lab !== '')
-  const byLab = new Map([...groupBy(named, ({ lab }) => lab)].map(([lab, rows]) => [lab, latestPointsOf(rows)]))
+  const byLab = new Map([...Map.groupBy(named, ({ lab }) => lab)].map(([lab, rows]) => [lab, latestPointsOf(rows)]))
   const unnamed = own.filter(({ lab }) => lab === '')
   if (named.length > 0 && unnamed.every(({ points }) => !numberOf(points))) return byLab
   // Rows without a lab may be an earlier hand-in, or another lab. They count only if they can be nothing but one other lab.
@@ -83,7 +82,7 @@ function latestPointsOf(rows: readonly StoredMark[]): number | null {
 }
 
 function lateLabsOf(own: readonly StoredMark[]): string[] {
-  return [...groupBy(own, ({ lab }) => lab)].flatMap(([lab, rows]) => (countedOf(rows).some(({ isLate }) => isLate) ? lab : []))
+  return [...Map.groupBy(own, ({ lab }) => lab)].flatMap(([lab, rows]) => (countedOf(rows).some(({ isLate }) => isLate) ? lab : []))
 }
 
 /** A teacher may have written half a point or a penalty, also with a decimal comma. */

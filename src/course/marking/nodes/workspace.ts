@@ -71,7 +71,7 @@ export class Workspace {
     this.#watchdog = new OrphanWatchdog(start, () => {})
     const [program = '', ...args] = tagPrefix(this.#cleaner.nextTag())
     const trial = start([program, ...args, 'true'], { stdio: 'ignore', env: programEnvironment(process.env, []) })
-    this.#canTag = trial.then(({ exitCode }) => exitCode === 0)
+    this.#canTag = trial.result.then(({ exitCode }) => exitCode === 0)
   }
 
   newFolder(): string {
@@ -85,7 +85,7 @@ export class Workspace {
     const env = programEnvironment(process.env, [...this.passEnv, ...(command.isLab ? LAB_VARIABLES : [])], command.env)
     const child = this.#start([program, ...args], { cwd: command.cwd, env, detached: true, stdio: ['ignore', 'pipe', 'pipe'] })
     const { pid } = child
-    if (pid === undefined) throw new EnvironmentFailure(`cannot start a process: ${messageOf((await child).cause)}`)
+    if (pid === undefined) throw new EnvironmentFailure(`cannot start a process: ${messageOf((await child.result).cause)}`)
     this.#watchdog.addGroup(pid)
     const [tree, meter, startedMs] = [new ProcessTree(pid, tag, () => {}), new UsageMeter(pid, command.isLab), performance.now()]
     const kill = (): void => void tree.kill()

@@ -13,7 +13,7 @@ if ! command -v npm >/dev/null; then
   DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends npm
 fi
 # Ubuntu's npm finds its libraries only under Ubuntu's Node.js, so the builds need their own.
-npm install --prefix runtime --no-audit --no-fund node@22 npm@10
+npm install --prefix runtime --no-audit --no-fund node@26 npm@11
 runtime/node_modules/.bin/node runtime/node_modules/.bin/npm --version
 runtime/node_modules/.bin/node splitbrain/bin/splitbrain.js --version
 
@@ -41,7 +41,7 @@ echo "splitbrain mark ended with exit code $?"
 }
 
 export function classroom50Script(key: string): string {
-  return `"""Classroom 50 runs this script in the student's checkout. It needs Node.js 20.19 or newer."""
+  return `"""Classroom 50 runs this script in the student's checkout. It needs Node.js 26 or newer."""
 
 import subprocess
 import sys

@@ -100,13 +100,9 @@ async function markSubmission(
   const withoutFolder = (text: string): string => text.replaceAll(`${folder}${sep}`, '')
   const run = async (index: number, timeMs: number | null, options: StageOptions = {}): Promise<StageOutcome> => {
     const seeds = exercise.stages[index]?.seeds ?? 0
-    // Node 20 may collect an `AbortSignal.timeout` that only `AbortSignal.any` refers to, and it then never fires.
-    const timeout = new AbortController()
-    const timer = timeMs === null ? undefined : setTimeout(() => timeout.abort(), Math.max(0, timeMs))
-    const stop = AbortSignal.any([signal, timeout.signal])
+    const stop = timeMs === null ? signal : AbortSignal.any([signal, AbortSignal.timeout(Math.max(0, Math.ceil(timeMs)))])
     const stageFile = writeStageFile(folder, copy, exercise, index)
     const outcome = await runStage(stageFile, seeds, limitsFor(seeds, patience, memoryMb), stop, { imports, ...options })
-    clearTimeout(timer)
     if (timeMs === null || outcome.result !== 'not marked' || outcome.cause !== 'aborted') return outcome
     return {
       ...outcome,

@@ -58,7 +58,7 @@ export async function runStage(
       last = (parseJsonObject(line) as StageReport | null) ?? last
       if (last?.kind === 'seed') seed = last.seed
     })
-  const ended = await child
+  const ended = await child.result
   signal.removeEventListener('abort', stop)
 
   if (last?.kind === 'passed') return { result: 'passed' }

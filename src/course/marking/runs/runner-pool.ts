@@ -38,7 +38,8 @@ class RunnerProcess {
   constructor(start: StartProcess) {
     this.#child = start([process.execPath, bundlePath('marking.js')], {
       env: process.env,
-      stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
+      stdio: ['ignore', 'ignore', 'inherit'],
+      ipc: true,
       serialization: 'advanced',
     })
   }
@@ -58,7 +59,7 @@ class RunnerProcess {
 
   async close(): Promise<void> {
     if (this.isAlive) this.#child.disconnect()
-    await this.#child
+    await this.#child.result
   }
 
   #send(message: RunnerRequest): void {

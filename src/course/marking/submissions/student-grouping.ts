@@ -1,7 +1,6 @@
 /** Decides which files of a class belong to one student. A folder is a student's, unless it holds the work of several. */
 import { basename, dirname, join, relative, resolve, sep } from 'node:path'
 import { pathKindOf } from '../../../lab/suites/markdown-files.ts'
-import { groupBy } from '../../../util/group-by.ts'
 import { sanitiseLine } from '../mark-row.ts'
 import { type SubmissionFile, stemOf } from './file-discovery.ts'
 import { type Platform, readPlatformName } from './platform-names.ts'
@@ -56,7 +55,7 @@ function platformStudents(files: readonly SubmissionFile[], layout: ClassLayout)
     const name = inFolders.findLast((one) => one?.platform === 'moodle') ?? ofFile
     return name === null ? [] : [{ file, ...name }]
   })
-  const students = groupBy(named, ({ student }) => sanitiseLine(student).normalize('NFC'))
+  const students = Map.groupBy(named, ({ student }) => sanitiseLine(student).normalize('NFC'))
   return [...students].flatMap(([name, own]): Student[] => {
     const ownFiles = own.map(({ file }) => file)
     const platform = own[0]?.platform
@@ -80,7 +79,7 @@ class FolderReader {
     this.#layout = layout
     this.#given = layout.given.map((path) => resolve(path))
     this.#root = commonFolderOf(this.#given.map((path) => (pathKindOf(path) === 'folder' ? path : dirname(path))))
-    this.#byStem = groupBy(files, plainStemOf)
+    this.#byStem = Map.groupBy(files, plainStemOf)
   }
 
   /** The top folder is a class, unless it has no more than one file for each lab, and none of them is named after a student. */
@@ -94,7 +93,7 @@ class FolderReader {
   #entriesIn(shared: string, files: readonly SubmissionFile[]): Entry[] {
     const loose = files.filter(({ path }) => path === shared || dirname(path) === shared)
     const nested = files.filter((file) => !loose.includes(file))
-    const folders = [...groupBy(nested, ({ path }) => join(shared, relative(shared, path).split(sep)[0] ?? ''))].map(([path, own]) => ({
+    const folders = [...Map.groupBy(nested, ({ path }) => join(shared, relative(shared, path).split(sep)[0] ?? ''))].map(([path, own]) => ({
       path,
       own,
       hasImpersonalFile: own.some((file) => dirname(file.path) === path && this.#isImpersonal(file)),
@@ -130,7 +129,7 @@ class FolderReader {
 
   /** Whether two files are work for the same lab, and are not copies of one download. */
   #hasRivalFiles(files: readonly SubmissionFile[]): boolean {
-    const downloads = [...groupBy(files, (file) => join(dirname(file.path), plainStemOf(file))).values()]
+    const downloads = [...Map.groupBy(files, (file) => join(dirname(file.path), plainStemOf(file))).values()]
     const labs = downloads.flatMap((copies) => [...new Set(copies.flatMap(this.#layout.labsOf))])
     return labs.length === 0 ? downloads.length > 1 : new Set(labs).size < labs.length
   }
@@ -138,7 +137,7 @@ class FolderReader {
 
 /** Entries with the same name are one student if they are for different labs, as in a class that has a folder for each lab. */
 function nameEntries(entries: readonly Entry[], layout: ClassLayout): Student[] {
-  return [...groupBy(entries, ({ name }) => name)].flatMap(([name, alike]): Student[] => {
+  return [...Map.groupBy(entries, ({ name }) => name)].flatMap(([name, alike]): Student[] => {
     const labs = alike.map(({ files }) => [...new Set(files.flatMap(layout.labsOf))])
     const areDifferentLabs = labs.every(({ length }) => length > 0) && new Set(labs.flat()).size === labs.flat().length
     const folders = alike.flatMap((entry) => entry.folders)

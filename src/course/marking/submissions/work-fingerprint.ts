@@ -18,8 +18,7 @@ export const PLACEHOLDERS = {
 } as const
 
 export type SubmittedContent =
-  | { readonly ok: true; readonly text: string }
-  | { readonly ok: false; readonly why: string; readonly placeholder: string }
+  { readonly ok: true; readonly text: string } | { readonly ok: false; readonly why: string; readonly placeholder: string }
 
 /** Hashes a submission with its key. The hash starts with a letter, so spreadsheets do not read it as a number. */
 export function workFingerprint(key: unknown, student: string, content: SubmittedContent): string {

@@ -1,7 +1,8 @@
 /** Follows the ids of the writes through the application's connections to the servers. It keeps times and sizes, and no data. */
+
+import { crc32 } from 'node:zlib'
 import type { ConnectionObserver } from '../../../network/tcp/relayed-connection.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
-import { crc32 } from '../../../util/io/native-crc32.ts'
 import type { ApplicationTraffic, SentId } from '../../driver.ts'
 import type { WirePatterns } from '../types.ts'
 

@@ -53,7 +53,7 @@ export class EtcdLockOperation {
   /** Reads the lock, and changes it if it is still the same. Only a comparison that etcd answered as false is tried again. */
   async perform(): Promise<Outcome> {
     const { f, key } = this.#operation
-    for (let state = await readLock(this.#call, key); ; ) {
+    for (let state = await readLock(this.#call, key); ;) {
       const { holder, token, holderEntry } = state
       const facts = { token, ...(holder !== null && { holder }) }
       if (f === 'holder') return { outcome: 'ok', value: holder === null ? 'none' : `${holder}, ${await this.#describe(state)}`, facts }

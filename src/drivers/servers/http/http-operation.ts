@@ -89,7 +89,7 @@ export class HttpOperation {
     const pages: Page[] = []
     const asked = new Set<string>()
     let bytes = 0
-    for (let request: HttpRequest | null = this.#fill(template, ''); request !== null; ) {
+    for (let request: HttpRequest | null = this.#fill(template, ''); request !== null;) {
       const { method, path, body } = request
       if (asked.has(path + body) || pages.length === MAX_PAGES)
         throw new UnusableAnswer(`answers with an endless sequence of pages, at ${quotation(this.#target.secrets.mask(path))}`)

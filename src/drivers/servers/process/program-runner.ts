@@ -91,7 +91,7 @@ export class ProgramRunner {
     this.#runTag = options.cleaner.nextTag()
     const [program = '', ...args] = tagPrefix(this.#runTag)
     const trial = options.start([program, ...args, 'true'], { stdio: 'ignore', env: programEnvironment(process.env, []) })
-    this.#canTag = trial.then(({ exitCode }) => exitCode === 0)
+    this.#canTag = trial.result.then(({ exitCode }) => exitCode === 0)
   }
 
   /** The folder for scripts that the run puts on a client's PATH. */
@@ -145,7 +145,7 @@ export class ProgramRunner {
     const child = start([first, ...rest], { detached: true, cwd, env, stdio: ['ignore', 'pipe', 'pipe'], ...user })
     const { pid } = child
     if (pid === undefined) {
-      const { cause } = await child
+      const { cause } = await child.result
       throw new EnvironmentFailure(`cannot start ${name} for ${id}: ${messageOf(cause)}`, cause)
     }
     watchdog.addGroup(pid)

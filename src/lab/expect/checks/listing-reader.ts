@@ -66,7 +66,7 @@ export class Reader {
     const { applicationState } = run
     const catchUpMs = this.#workload.read?.catchUpMs ?? 0
     const startMs = run.clock.nowMs()
-    for (let isAnnounced = false; ; ) {
+    for (let isAnnounced = false; ;) {
       const askedMs = run.clock.nowMs()
       const round = await this.#readRound()
       const waitedMs = (run.clock.nowMs() - startMs) / patience

@@ -10,7 +10,6 @@ import { READ, WRITE } from '../../../models/id-workload.ts'
 import type { Mode } from '../../../protocol/mode.ts'
 import { WORKLOAD_CHECK } from '../../../protocol/mode-checks.ts'
 import { findModeCommand, isOwnOperation } from '../../../protocol/mode-commands.ts'
-import { groupBy } from '../../../util/group-by.ts'
 
 /** The name of the result that a lab gets if it used an operation that is neither judged nor declared to be out of scope. */
 export const SCOPE_CHECK = 'scope'
@@ -47,7 +46,7 @@ export function describeOutOfScope(mode: Mode, history: EventColumns): readonly 
   const declared = unjudgedOperations(mode, history).flatMap(({ f, accounting }) =>
     typeof accounting === 'object' ? [{ f, reason: accounting.outOfScope }] : [],
   )
-  return [...groupBy(declared, ({ reason }) => reason)].map(([reason, all]) => `${countKinds(all.map(({ f }) => f))}: ${reason}`)
+  return [...Map.groupBy(declared, ({ reason }) => reason)].map(([reason, all]) => `${countKinds(all.map(({ f }) => f))}: ${reason}`)
 }
 
 function unjudgedOperations(mode: Mode, history: EventColumns): readonly { readonly f: string; readonly accounting: Accounting }[] {

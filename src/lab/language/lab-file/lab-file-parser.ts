@@ -45,8 +45,7 @@ const NO_PROTOCOLS: ProtocolLookup = (name) =>
     : `the mode ${name} works only with splitbrain run`
 
 export type LabParseResult =
-  | { readonly ok: true; readonly lab: ParsedLab }
-  | { readonly ok: false; readonly problems: readonly LabProblem[] }
+  { readonly ok: true; readonly lab: ParsedLab } | { readonly ok: false; readonly problems: readonly LabProblem[] }
 
 const MAX_FILE_LENGTH = 2_000_000
 

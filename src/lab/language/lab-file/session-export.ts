@@ -37,8 +37,7 @@ export interface SessionToSave {
 
 /** `caveat` tells the user what the saved lab does not repeat. */
 export type SaveResult =
-  | { readonly ok: true; readonly text: string; readonly caveat?: string }
-  | { readonly ok: false; readonly why: string }
+  { readonly ok: true; readonly text: string; readonly caveat?: string } | { readonly ok: false; readonly why: string }
 
 /** A shorter pause between two commands counts as typing time, and is not saved as a `wait`. In host time, as is the rounding. */
 const MIN_PAUSE_MS = 500

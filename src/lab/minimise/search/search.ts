@@ -79,7 +79,7 @@ export class Search {
   /** Tries each edit once, and keeps those after which the script still fails. */
   async sweep(start: Failing, editsOf: Edits): Promise<Failing> {
     let best = start
-    for (let from = 0; ; ) {
+    for (let from = 0; ;) {
       const found = await this.#firstLike(best, editsOf(best.script).slice(from))
       if (found === null) return best
       best = this.accept(found.failing)

@@ -1,7 +1,6 @@
 /** Answers a peer's Merkle sync requests. The only state is a list of sessions that expire, so an aborted sync needs no cleanup. */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { readFlag, readList, readText } from '../../../util/schema.ts'
-import { withFields } from '../../../util/with-fields.ts'
 import { readKey } from '../../shared/message-field-schemas.ts'
 import type { MessageBody, NodeContext, Respond } from '../core/node-context.ts'
 import { PartitionNames } from '../ring/partition-name-lookup.ts'
@@ -58,7 +57,7 @@ export class SyncServer {
       const session = readText(body.session, 64)
       if (partition === null || session === undefined) return 'malformed'
       const reply = this.#admit(`${from} ${session}`) ? buildReply(partition) : 'busy'
-      return typeof reply === 'string' ? reply : { body: withFields(reply.body, { life: this.#ctx.incarnation }), after: reply.after ?? 0 }
+      return typeof reply === 'string' ? reply : { body: { ...reply.body, life: this.#ctx.incarnation }, after: reply.after ?? 0 }
     })
   }
 

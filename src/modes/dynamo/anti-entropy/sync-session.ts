@@ -8,7 +8,6 @@ import { assert } from '../../../protocol/assert.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { reached } from '../../../protocol/situations.ts'
 import { readCount, readList, readPair, readText } from '../../../util/schema.ts'
-import { withFields } from '../../../util/with-fields.ts'
 import { readEndpoint } from '../../shared/message-field-schemas.ts'
 import type { MessageBody, NodeContext } from '../core/node-context.ts'
 import type { PartitionNames } from '../ring/partition-name-lookup.ts'
@@ -33,8 +32,7 @@ export interface SyncGoal {
 }
 
 export type SyncOutcome =
-  | SyncSuccess
-  | { readonly kind: 'failed'; readonly why: 'silent' | 'map' | 'busy' | 'not-home' | 'partial' | 'restarted' | 'malformed' }
+  SyncSuccess | { readonly kind: 'failed'; readonly why: 'silent' | 'map' | 'busy' | 'not-home' | 'partial' | 'restarted' | 'malformed' }
 
 interface SyncSuccess {
   readonly kind: 'equal'
@@ -250,7 +248,7 @@ class SyncSession {
       this.#fail('map')
       return
     }
-    const request = withFields(body, { type, session: this.#id, partition, map: this.#mapDigest })
+    const request = { ...body, type, session: this.#id, partition, map: this.#mapDigest }
     this.#ctx.call(peer, request, TIMEOUT_US, (reply) => {
       if (reply === null) return tries > 1 ? this.#call(type, body, then, tries - 1) : this.#fail('silent')
       if (reply.type === 'sync-refused') return this.#onRefused(reply.why)

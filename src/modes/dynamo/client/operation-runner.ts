@@ -3,7 +3,6 @@
 import { assert } from '../../../protocol/assert.ts'
 import { abbreviateIds } from '../../../protocol/endpoint-ids.ts'
 import type { Operation, OperationResult, VersionLineage } from '../../../protocol/machine.ts'
-import { withFields } from '../../../util/with-fields.ts'
 import { formatMembershipHistory } from '../ring/membership-history.ts'
 import type { DynamoReply, DynamoRequest, QuorumTally, ReadVersion } from '../rpc/client-messages.ts'
 import type { ContextCache } from './context-cache.ts'
@@ -191,7 +190,7 @@ export class OperationRunner {
   }
 
   #finish(result: Omit<OperationResult, 'id' | 'attempts'>): void {
-    this.#host.finish(withFields(result, { id: this.#operation.id, attempts: this.#attempts }))
+    this.#host.finish({ ...result, id: this.#operation.id, attempts: this.#attempts })
   }
 }
 

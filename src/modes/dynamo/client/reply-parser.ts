@@ -1,7 +1,6 @@
 /** Validation of the replies that nodes send to clients. A malformed reply parses to null. */
 
 import { readCount, readFields, readFlag, readList, readNullable, readOneOf, readPair, readText } from '../../../util/schema.ts'
-import { withFields } from '../../../util/with-fields.ts'
 import { readEndpoint, readValue } from '../../shared/message-field-schemas.ts'
 import type { MessageBody } from '../core/node-context.ts'
 import { parseMembershipChanges } from '../membership/history-parse-and-merge.ts'
@@ -26,7 +25,7 @@ export function parseClientReply(body: MessageBody): DynamoReply | null {
   const reply = parseByType(body)
   const map = readText(body.map)
   if (reply === undefined) return null
-  return map === undefined ? reply : withFields(reply, { map })
+  return map === undefined ? reply : { ...reply, map }
 }
 
 function parseByType(body: MessageBody): DynamoReply | undefined {

@@ -114,7 +114,7 @@ type ChildrenQuery = (paths: readonly string[]) => Promise<readonly Awaited<Retu
 async function diffLeaves(ask: ChildrenQuery, leaves: readonly string[], hashes: number): Promise<TreeDiff | null> {
   const keys = new Set<string>()
   let keyHashes = 0
-  for (let at = 0; at < leaves.length; ) {
+  for (let at = 0; at < leaves.length;) {
     const [mine, theirs] = await ask(leaves.slice(at, at + 64))
     const answered = Math.min(mine?.length ?? 0, theirs?.length ?? 0)
     if (!mine || !theirs || answered === 0) return null

@@ -3,7 +3,6 @@
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { reached } from '../../../protocol/situations.ts'
 import { readCount, readFlag, readList, readNullable } from '../../../util/schema.ts'
-import { withFields } from '../../../util/with-fields.ts'
 import { readEndpoint } from '../../shared/message-field-schemas.ts'
 import type { NodeContext } from '../core/node-context.ts'
 import type { QuorumState } from '../core/recent-quorums.ts'
@@ -107,7 +106,7 @@ class GetCoordinator {
     const { versioning } = this.#ctx
     const isSource = target.node !== slot.node
     if (copy !== null) this.#merged = this.#ctx.copies.withoutSupersededDuplicates(this.#request.key, versioning.merge(this.#merged, copy))
-    if (!isSource) this.#responders.push(withFields(target, { digest: copy === null ? null : versioning.digest(copy) }))
+    if (!isSource) this.#responders.push({ ...target, digest: copy === null ? null : versioning.digest(copy) })
     // A fallback node counts even if it never held the partition.
     if (counts >= this.#request.terms.r || target.hintFor !== null) {
       this.#counting = [...this.#counting, slot]

@@ -23,8 +23,7 @@ export interface ReplicateRequest {
 
 /** A replica's reply to a write. In a strict quorum, this acknowledgement counts only if W is at most `counts`. */
 export type ReplicateReply =
-  | { readonly type: 'replicated'; readonly other: MapMismatch | null; readonly counts: number }
-  | { readonly type: 'declined' }
+  { readonly type: 'replicated'; readonly other: MapMismatch | null; readonly counts: number } | { readonly type: 'declined' }
 
 /** A coordinator's read request. `asHome` is true if the coordinator's ring lists the receiver as a replica of the key. */
 export interface ReplicaReadRequest {

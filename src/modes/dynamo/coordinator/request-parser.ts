@@ -19,8 +19,7 @@ export type ValidRequest = { readonly key: string; readonly terms: QuorumSpec } 
 )
 
 export type RequestParseResult =
-  | { readonly ok: true; readonly request: ValidRequest }
-  | { readonly ok: false; readonly code: RefusalCode; readonly why: string }
+  { readonly ok: true; readonly request: ValidRequest } | { readonly ok: false; readonly code: RefusalCode; readonly why: string }
 
 export function parseRequest(ctx: NodeContext, body: MessageBody): RequestParseResult {
   const { type } = body

@@ -5,7 +5,6 @@ import type { EndpointId, MachineTimer, Message, Output, Stream } from '../../..
 import { emptyOutput } from '../../../protocol/machine.ts'
 import type { NodeMachineOptions } from '../../../protocol/mode.ts'
 import type { Random } from '../../../protocol/random.ts'
-import { withFields } from '../../../util/with-fields.ts'
 import { Timers } from '../../shared/timers.ts'
 import { type DynamoBug, parseDynamoBug } from '../bugs.ts'
 import { DuplicateFilter } from '../rpc/duplicate-filter.ts'
@@ -225,7 +224,7 @@ export class NodeKernel implements NodeContext {
   }
 
   emit(type: string, fields: Readonly<Record<string, unknown>> = {}): void {
-    this.#output.events.push(withFields(fields, { type }))
+    this.#output.events.push({ ...fields, type })
   }
 
   count(name: string, by = 1): void {
@@ -249,7 +248,7 @@ export class NodeKernel implements NodeContext {
       assert(!answered, 'a request is answered once')
       answered = true
       if (typeof id !== 'string') return
-      const message = withFields(body, { re: id })
+      const message = { ...body, re: id }
       if (after === null || after <= this.#durable[stream]) this.#output.send.push({ to: from, message })
       else this.#output.sendAfter.push({ to: from, message, stream, upTo: after })
     }

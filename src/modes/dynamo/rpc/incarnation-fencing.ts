@@ -4,7 +4,6 @@
  */
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { readCount } from '../../../util/schema.ts'
-import { withFields } from '../../../util/with-fields.ts'
 import type { MessageBody } from '../core/node-context.ts'
 
 type CallFunction = (to: EndpointId, body: MessageBody, timeoutUs: number, done: (reply: MessageBody | null) => void) => void
@@ -31,7 +30,7 @@ export class IncarnationFencing {
 
   #attempt(to: EndpointId, body: MessageBody, timeoutUs: number, done: (reply: MessageBody | null) => void, triesLeft: number): void {
     const incarnation = this.#incarnations.get(to) ?? 0
-    this.#send(to, withFields(body, { life: incarnation }), timeoutUs, (reply) => {
+    this.#send(to, { ...body, life: incarnation }, timeoutUs, (reply) => {
       if (reply?.type !== 'other-life') {
         done(reply)
         return

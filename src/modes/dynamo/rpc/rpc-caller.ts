@@ -1,6 +1,5 @@
 /** The caller's side of request/reply RPC. Every call completes exactly once, with a reply or a timeout. */
 import type { EndpointId } from '../../../protocol/machine.ts'
-import { withFields } from '../../../util/with-fields.ts'
 import type { Timers } from '../../shared/timers.ts'
 import type { MessageBody } from '../core/node-context.ts'
 
@@ -51,7 +50,7 @@ export class DynamoRpcCaller {
       done(null)
     })
     this.#pending.set(id, { to, body, done, cancelTimeout })
-    send(to, withFields(body, { id }))
+    send(to, { ...body, id })
   }
 
   /** If the message is a reply, completes its call (if still pending) and returns true. Returns false for any other message. */

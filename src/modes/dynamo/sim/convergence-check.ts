@@ -83,7 +83,7 @@ function copiesOf(truth: SimNodeView, keys: readonly string[]): ReadonlyMap<stri
 
 function rootsOf(truth: SimNodeView): MerkleRootsPage['roots'] {
   const roots: MerkleRootsPage['roots'][number][] = []
-  for (let from: number | null = 0; from !== null; ) {
+  for (let from: number | null = 0; from !== null;) {
     const reply = truth.inspect({ what: 'mode', about: 'roots', args: { partition: String(from) } }) as MerkleRootsPage
     roots.push(...reply.roots)
     from = reply.next

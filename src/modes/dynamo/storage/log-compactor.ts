@@ -63,7 +63,7 @@ export class LogCompactor {
     const { copies } = this.#kernel
     // Flush the write buffer first, because its writes are newer than the records that compaction is about to copy.
     copies.flush()
-    for (let left = BATCH_BYTES; left > 0; ) {
+    for (let left = BATCH_BYTES; left > 0;) {
       const next = compaction.liveRecords.next()
       if (next.done === true || next.value.position > compaction.upTo) {
         this.#finish(stream, compaction)

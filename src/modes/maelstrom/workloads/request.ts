@@ -75,8 +75,7 @@ export type ErrorPolicy = 'by-code' | 'always-fail' | 'always-info'
 
 /** The body of a successful reply, or else the completion that ends the operation. */
 export type Answer =
-  | { readonly reply: JsonObject; readonly failure?: undefined }
-  | { readonly reply?: undefined; readonly failure: Completion }
+  { readonly reply: JsonObject; readonly failure?: undefined } | { readonly reply?: undefined; readonly failure: Completion }
 
 /**
  * Sends `body`, whose keys the caller puts in Maelstrom's order. A successful reply has the type `TYPE_ok` and exactly the keys of `fields`,

@@ -51,7 +51,7 @@ export class EpochHistory {
   /** Returns the last index at which two logs agree, given their epoch histories and last indexes. */
   commonPrefixLength(last: number, other: EpochHistory, otherLast: number): number {
     // Logs can diverge only at an epoch boundary, so step back one epoch at a time.
-    for (let index = Math.min(last, otherLast); index > 0; ) {
+    for (let index = Math.min(last, otherLast); index > 0;) {
       const [ownEpoch, otherEpoch] = [this.at(index), other.at(index)]
       if (ownEpoch === null || otherEpoch === null) return 0
       if (ownEpoch === otherEpoch) return index

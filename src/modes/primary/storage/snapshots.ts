@@ -33,7 +33,7 @@ export function advanceSnapshotWrite(state: ServerState): void {
   const { snapshotWrite: writing } = state
   if (writing === null) return
   if (writing.chunks.length > 0 && state.durable < writing.firstAt + writing.chunks.length - 1) return
-  for (let written = 0; written < BYTES_PER_STEP; ) {
+  for (let written = 0; written < BYTES_PER_STEP;) {
     const { done, value: chunk } = writing.source.next()
     if (done === true) {
       finishWriting(state, writing)

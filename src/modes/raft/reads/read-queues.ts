@@ -11,8 +11,7 @@ export interface ClientRead {
 }
 
 export type PendingRead =
-  | { readonly kind: 'client'; readonly read: ClientRead }
-  | { readonly kind: 'peer'; readonly peer: EndpointId; readonly id: string }
+  { readonly kind: 'client'; readonly read: ClientRead } | { readonly kind: 'peer'; readonly peer: EndpointId; readonly id: string }
 
 interface ReadBatch {
   /** The batch is confirmed when a quorum has acknowledged this heartbeat round or a later one. */

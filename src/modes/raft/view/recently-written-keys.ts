@@ -14,7 +14,7 @@ export async function recentlyWrittenKeys(port: ClusterInspector): Promise<reado
 async function keysOn(port: ClusterInspector, node: string): Promise<string[]> {
   const end = (await port.inspect(node, { what: 'log', limit: 1 })) as RaftLogPage | null
   const keys: string[] = []
-  for (let from = Math.max(1, (end?.last ?? 0) - SCANNED_ENTRIES + 1); end !== null && from <= end.last; ) {
+  for (let from = Math.max(1, (end?.last ?? 0) - SCANNED_ENTRIES + 1); end !== null && from <= end.last;) {
     const page = (await port.inspect(node, { what: 'log', from })) as RaftLogPage | null
     const last = page?.entries.at(-1)
     if (page === null || last === undefined) break

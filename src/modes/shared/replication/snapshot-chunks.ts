@@ -9,7 +9,7 @@ export function* splitIntoChunks(parts: Iterable<Uint8Array>, chunkBytes: number
   let used = 0
   for (const part of parts) {
     for (const piece of [encodeLength(part), part]) {
-      for (let at = 0; at < piece.length; ) {
+      for (let at = 0; at < piece.length;) {
         const taken = piece.subarray(at, at + chunkBytes - used)
         chunk.set(taken, used)
         at += taken.length
@@ -29,7 +29,7 @@ export function* joinChunks(chunks: readonly Uint8Array[]): Generator<Uint8Array
   let [number, at, read] = [0, 0, 0]
   const take = (length: number): Uint8Array => {
     const bytes = new Uint8Array(length)
-    for (let filled = 0; filled < length; ) {
+    for (let filled = 0; filled < length;) {
       const chunk = chunks[number]
       assert(chunk !== undefined, 'the chunks hold every part whole')
       const piece = chunk.subarray(at, at + length - filled)

@@ -7,11 +7,11 @@ export function termRuns(first: number, last: number, termAt: (index: number) =>
   const runs: TermRun[] = []
   if (first > last) return runs
   const lastTerm = termAt(last) ?? 0
-  for (let start = first; start <= last; ) {
+  for (let start = first; start <= last;) {
     const term = termAt(start) ?? 0
     // Binary search for the last entry of this term. The newest term, which is usually the only one, needs no search.
     let end = term === lastTerm ? last : start
-    for (let high = last; end < high; ) {
+    for (let high = last; end < high;) {
       const middle = Math.ceil((end + high) / 2)
       if ((termAt(middle) ?? 0) === term) end = middle
       else high = middle - 1

@@ -4,7 +4,6 @@ import { formatChanges, formatElapsed } from '../../../events/step-text.ts'
 import type { StepPart } from '../../../events/step-types.ts'
 import { eventNameOf } from '../../../protocol/logical-timestamps.ts'
 import { formatNamedMessage } from '../../../user-protocol/step-text.ts'
-import { groupBy } from '../../../util/group-by.ts'
 import {
   type Columns,
   classesOf,
@@ -25,7 +24,7 @@ const LABEL_CHAR_WIDTH = 5.6
 /** Returns for each step whether it is hidden at first. A routine step stays if it sends a message that a shown step receives. */
 export function hiddenSteps({ steps, messages }: Trace): readonly boolean[] {
   const hidden = steps.map(({ isRoutine, mark }) => isRoutine === true && mark === undefined)
-  const received = groupBy(messages, ({ endStep }) => endStep)
+  const received = Map.groupBy(messages, ({ endStep }) => endStep)
   for (let at = steps.length - 1; at >= 0; at--)
     if (!hidden[at])
       for (const { sentStep, isRoutine } of received.get(at) ?? []) if (sentStep !== null && !isRoutine) hidden[sentStep] = false
@@ -45,8 +44,8 @@ export function traceDiagram(trace: Trace, id: string, hidden: readonly boolean[
   const { processes, steps, messages } = trace
   const count = Math.max(1, processes.length)
   const columns = { processes, width: count * Math.max(30, Math.min(110, Math.floor(360 / count))) }
-  const received = groupBy(messages, ({ endStep }) => endStep)
-  const unreceived = groupBy(received.get(null) ?? [], ({ sentStep }) => sentStep)
+  const received = Map.groupBy(messages, ({ endStep }) => endStep)
+  const unreceived = Map.groupBy(received.get(null) ?? [], ({ sentStep }) => sentStep)
   const timed = isTimed(trace)
   const events = steps.map((step, at): DiagramEvent<Html> => {
     const { kind, process, mark, number, atNs } = step
@@ -105,7 +104,7 @@ function details(
   const further = handlers.filter(({ cause }) => !text.includes(cause) && !cause.startsWith('receives '))
   const item = (style: string, text: string): Html => html`<span class="${style}">${truncateText(text, MAX_LINE_CHARS)}</span>`
   const unsent = (isOfPart: (message: TraceMessage) => boolean): Html[] => {
-    const lost = groupBy(unreceived.filter(isOfPart), (message) => `${messageText(message)} ${message.lost} ${message.isRoutine}`)
+    const lost = Map.groupBy(unreceived.filter(isOfPart), (message) => `${messageText(message)} ${message.lost} ${message.isRoutine}`)
     return [...lost.values()].slice(0, MAX_DETAILS).map((copies) => {
       const [first] = copies as [TraceMessage]
       const words = `✕ to ${copies.map(({ to }) => to).join(' ')}, ${first.lost ?? 'not delivered'}: ${messageText(first)}`

@@ -31,7 +31,7 @@ export function stampOfDatagram(from: EndpointId, head: Uint8Array): string | nu
 export function messagesOfDatagram(head: Uint8Array, limit: number): Message[] {
   const envelope = readEnvelopeKind(head)
   const messages: Message[] = []
-  for (let at = envelope?.kind === 'messages' ? envelope.payloadAt : head.length; at + 2 < head.length && messages.length < limit; ) {
+  for (let at = envelope?.kind === 'messages' ? envelope.payloadAt : head.length; at + 2 < head.length && messages.length < limit;) {
     const bytes = head.subarray(at + 2, at + 2 + u16(head, at))
     // Check the bounds first, since a decoder allocates whatever length a header claims.
     if (endOfValue(bytes, 0) !== u16(head, at) || typeOfMessage(bytes, 0) === '?') break

@@ -1,6 +1,6 @@
 /** Reads the write-ahead log of a dead or paused node from outside, without changing its files. */
 import { existsSync, readFileSync, statSync } from 'node:fs'
-import { crc32 } from '../../../util/io/native-crc32.ts'
+import { crc32 } from 'node:zlib'
 import { recoverStream } from '../../node/wal/recovery.ts'
 import { listSegmentFiles, markPath } from './segment-files.ts'
 

@@ -1,10 +1,10 @@
 /** One write-ahead log stream on a real disk: its segment files, and the sync mark file that holds the synced length. */
 import { closeSync, fdatasyncSync, fstatSync, openSync, readSync, writeSync } from 'node:fs'
 import { unlink } from 'node:fs/promises'
+import { crc32 } from 'node:zlib'
 import { assert } from '../../../protocol/assert.ts'
 import type { Stream } from '../../../protocol/machine.ts'
 import { syncFolderBlocking } from '../../../util/io/fsync-folder.ts'
-import { crc32 } from '../../../util/io/native-crc32.ts'
 import { withOpenFile } from '../../../util/io/with-open-file.ts'
 import type { DiskWrite, StoredStream } from '../../node/host-interface.ts'
 import { decodeSyncMark } from '../../node/wal/format.ts'

@@ -1,4 +1,4 @@
-/** Turns the text of a file into JavaScript that Node 20 runs. Every line keeps its number. */
+/** Turns the text of a file into plain JavaScript. Every line keeps its number. */
 import type { AnyNode, Program } from 'acorn'
 import type { TsConfigJson } from 'get-tsconfig'
 import { parseJavaScript } from '../../../util/io/transpiler/parse-javascript.ts'
@@ -46,7 +46,7 @@ function transpiled(file: SourceFile): string {
   return script.includes('__metadata(') ? withLenientMetadata(script) : script
 }
 
-/** Returns null if the code has a decorator, at which the parser stops, or `using`, which it reads and Node 20 does not. */
+/** Returns null if the code has a decorator, at which the parser stops, or `using`, which it reads and some browsers do not. */
 function parseUnlessNewer(source: string, { isDeclaredEs }: SourceFile): Program | null {
   try {
     const tree = isDeclaredEs ? parseAs('module', source) : parseModuleOrScript(source)

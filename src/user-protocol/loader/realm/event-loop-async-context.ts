@@ -1,6 +1,6 @@
 /**
- * `AsyncLocalStorage` and `AsyncResource` for one event loop. Node's own storage belongs to the thread: `enterWith` would reach other nodes,
- * and before Node 24 each storage of a crashed node would stay in a list that every new promise visits.
+ * `AsyncLocalStorage` and `AsyncResource` for one event loop. Node's own storage belongs to the thread, so `enterWith` would reach other
+ * nodes.
  */
 import { checkCallback } from './check-callback.ts'
 import { watchReactions } from './event-loop-promises.ts'
@@ -68,15 +68,13 @@ function createResourceClass(context: AsyncContext) {
 }
 
 function createStorageClass(context: AsyncContext, bind: (callback: CallableFunction) => CallableFunction) {
-  // Node 24 added the options.
-  const hasOptions = 'name' in process.getBuiltinModule('node:async_hooks').AsyncLocalStorage.prototype
   return class AsyncLocalStorage {
     readonly #options: { readonly name?: unknown; readonly defaultValue?: unknown }
     /** This storage's key in the frames. A new key makes all earlier stores unreachable. */
     #key = {}
 
     constructor(options = {}) {
-      this.#options = hasOptions ? { ...options } : {}
+      this.#options = { ...options }
     }
 
     static bind(callback: unknown): CallableFunction {
@@ -87,8 +85,8 @@ function createStorageClass(context: AsyncContext, bind: (callback: CallableFunc
       return bind((callback: CallableFunction, ...args: unknown[]) => callback(...args))
     }
 
-    get name(): string | undefined {
-      return hasOptions ? String(this.#options.name ?? '') : undefined
+    get name(): string {
+      return String(this.#options.name ?? '')
     }
 
     getStore(): unknown {

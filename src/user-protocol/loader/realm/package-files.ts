@@ -26,7 +26,7 @@ type ReadOptions = BufferEncoding | { readonly encoding?: BufferEncoding } | und
 
 /** Passes on only the encoding, since a flag such as `w+` would change the file. */
 function readWhole(path: string, options: ReadOptions): unknown {
-  return fs.readFileSync(path, typeof options === 'string' ? options : options?.encoding)
+  return fs.readFileSync(path, { encoding: (typeof options === 'string' ? options : options?.encoding) ?? null })
 }
 
 /**

@@ -2,7 +2,6 @@
 import type { Id } from '../../../protocol/public/types.ts'
 import { type Random, seededRandom } from '../../../protocol/random.ts'
 import type { ClientRequest } from '../../../sim/sim-test.ts'
-import { groupBy } from '../../../util/group-by.ts'
 import { toModeRequest } from '../../mode.ts'
 import { drawRequest } from '../../rules-and-workload.ts'
 import type { Engine } from '../engine/engine.ts'
@@ -58,7 +57,7 @@ export class Requests {
     const samples = Array.from({ length: SAMPLES }, () => toModeRequest(drawRequest(program, context, { keys: DEFAULT_KEYS }), program))
     const distinct = [...new Map(samples.map((request) => [JSON.stringify(request), request])).values()]
     const keys = [...new Set(distinct.map(({ key }) => key))]
-    const any = [...groupBy(distinct, ({ f }) => f)].flatMap(([f, requests]) => {
+    const any = [...Map.groupBy(distinct, ({ f }) => f)].flatMap(([f, requests]) => {
       const own = keys.filter((key) => requests.some((request) => request.key === key)).slice(0, this.#keyLimit)
       const variants = requests.filter(({ key }) => own.includes(key)).slice(0, this.#variantLimit)
       return Array<readonly ClientRequest[]>(this.#weights.get(f) ?? 1).fill(variants)

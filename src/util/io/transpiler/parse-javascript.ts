@@ -1,4 +1,4 @@
-/** Parses the JavaScript that Node 20 and later run. */
+/** Parses the JavaScript that Node runs. */
 import { type Options, Parser, type Program, type TokenType, tokTypes } from 'acorn'
 
 /** The members of acorn's parser that its plugins use. Its declarations leave them out. */
@@ -9,7 +9,7 @@ interface ParserState {
   parseWithClause(): unknown
 }
 
-/** Reads `assert { type: 'json' }`, the older spelling of `with { type: 'json' }`, which Node 20 and tsx accept. */
+/** Reads `assert { type: 'json' }`, the older spelling of `with { type: 'json' }`, which packages and tsx still use. */
 function importAssertions(Base: typeof Parser): typeof Parser {
   return class extends (Base as unknown as new () => ParserState) {
     override parseWithClause(): unknown {

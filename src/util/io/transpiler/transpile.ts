@@ -1,4 +1,4 @@
-/** Turns TypeScript, JSX, decorators and `using` into JavaScript that Node 20 runs. Every line keeps its number. */
+/** Turns TypeScript, JSX, decorators and `using` into plain JavaScript. Every line keeps its number. */
 import { createRequire } from 'node:module'
 import { extname } from 'node:path'
 import type TypeScript from '@typescript/typescript6'

@@ -2,7 +2,6 @@
 import type { HistoryEvent } from '../../../../src/history/event-types.ts'
 import type { WatchEvent, WatchMessage } from '../../../../src/models/watches.ts'
 import type { Random } from '../../../../src/protocol/random.ts'
-import { groupBy } from '../../../../src/util/group-by.ts'
 import type { Answer, Ask, Store } from '../generated-histories.ts'
 
 export const WATCH_FAULTS = [
@@ -130,7 +129,7 @@ export class WatchStore implements Store {
       .filter(({ value }) => !this.#strikes('drops an event', 0.3) && !(value === null && this.#fault === 'drops deletes'))
       .map((event) => (this.#fault === 'sends the current value' ? { ...event, value: this.#valueOf(event.key) } : event))
     if (this.#strikes('splits a revision')) return events.map((event) => ({ events: [event] }))
-    const revisions = [...groupBy(events, ({ revision }) => revision).values()]
+    const revisions = [...Map.groupBy(events, ({ revision }) => revision).values()]
     const ordered = this.#strikes('reorders events') ? this.#random.shuffle(revisions) : revisions
     const isBatched = events.length > 0 && this.#random.chance(0.4)
     return (isBatched ? [ordered.flat()] : ordered).map((batch) => ({ events: batch }))

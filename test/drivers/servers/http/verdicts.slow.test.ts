@@ -1,6 +1,6 @@
 /** Compares the verdicts with the truth about a model application, whose losses and duplicates are known. */
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { FULL_EVIDENCE, hasGrownBy, statedEvidence } from '../../../../src/checkers/application/evidence.ts'
 import { checkNoDuplicates, checkWritesKept, listedWrites } from '../../../../src/checkers/application/listed-writes.ts'
@@ -87,7 +87,7 @@ function truthOf({ fates }: Case): string[] {
 const RUNS = { numRuns: 1000 }
 
 it('with all statements, each verdict is the truth', async () => {
-  const isTrue = fc.asyncProperty(cases, async (one) => {
+  const isTrue = fc.property(cases, async (one) => {
     expect(await verdictsOf(one, { success: true, ids: true, pages: true })).toEqual(truthOf(one))
   })
   await fc.assert(isTrue, RUNS)
@@ -96,7 +96,7 @@ it('with all statements, each verdict is the truth', async () => {
 it('without some statements, no verdict is wrong, and evidence decides most', async () => {
   const all: string[] = []
   const statements = fc.record({ success: fc.boolean(), ids: fc.boolean(), pages: fc.boolean() })
-  const isNotWrong = fc.asyncProperty(cases, statements, async (one, stated) => {
+  const isNotWrong = fc.property(cases, statements, async (one, stated) => {
     const verdicts = await verdictsOf(one, stated)
     for (const [at, truth] of truthOf(one).entries()) expect([truth, 'unknown'], `check ${at}`).toContain(verdicts[at])
     all.push(...verdicts)

@@ -1,15 +1,15 @@
 /** Tests the parsers for the replies of Redis. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { countOnlineReplicas, hasLinkToPrimary, parseInfo } from '../../../../src/drivers/servers/redis/replies.ts'
 
-test('parseInfo returns each field, and skips headings and empty lines', () => {
+test('parseInfo returns each field, and skips headings and empty lines', async () => {
   const fields = fc.uniqueArray(fc.tuple(fc.stringMatching(/^\w{1,9}$/), fc.string()), { selector: ([name]) => name })
   const property = fc.property(fields, (pairs) => {
     const text = pairs.map(([name, value]) => `# Part: ${name}\r\n${name}:${value}\r\n\r\n`).join('')
     expect([...parseInfo(text)]).toEqual(pairs)
   })
-  fc.assert(property, { numRuns: 50 })
+  await fc.assert(property, { numRuns: 50 })
 })
 
 test('a replica that is still synchronizing is not online', () => {

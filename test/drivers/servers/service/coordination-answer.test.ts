@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { parseAnswer } from '../../../../src/drivers/servers/service/client-answer.ts'
 
@@ -26,10 +26,10 @@ test('a read of null is an empty list', () => {
   expect(parse('txn', { value: STEPS })).toEqual({ outcome: 'ok', data: [['r', 1, []], STEPS[1]] })
 })
 
-test('any JSON in an answer gives an outcome or a message', () => {
+test('any JSON in an answer gives an outcome or a message', async () => {
   const answers = fc.record({ value: fc.jsonValue({ maxDepth: 2 }), token: fc.jsonValue({ maxDepth: 0 }) })
   const operations = fc.constantFrom('lock', 'holder', 'take', 'queue', 'txn')
-  fc.assert(
+  await fc.assert(
     fc.property(operations, answers, (f, answer) => {
       const parsed = parse(f, answer)
       return typeof parsed === 'string' ? parsed.startsWith(`answered "${f}" without`) : parsed.outcome === 'ok'

@@ -6,7 +6,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { type AddressInfo, createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest'
 import { RedisConnection } from '../../../../src/drivers/servers/redis/connection.ts'
 import { parseInfo } from '../../../../src/drivers/servers/redis/replies.ts'
@@ -107,7 +107,7 @@ describeWith('redis', 'a session with a real Redis server', () => {
       { weight: 2, arbitrary: fc.record({ f: fc.constant('cas'), key, value: fc.tuple(optional, optional) }) },
       { weight: 1, arbitrary: fc.record({ f: fc.constant('del'), key, value: fc.constant(null) }) },
     )
-    const property = fc.asyncProperty(fc.array(request, { minLength: 4, maxLength: 8 }), (all) => expectSameAsKvStore(session, all))
+    const property = fc.property(fc.array(request, { minLength: 4, maxLength: 8 }), (all) => expectSameAsKvStore(session, all))
     await fc.assert(property, { numRuns: 200 })
   })
 

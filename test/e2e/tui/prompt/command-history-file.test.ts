@@ -41,7 +41,7 @@ describe('the history file', () => {
       })
       process.send('ready')`
     await build({ stdin: { contents, resolveDir: process.cwd() }, bundle: true, platform: 'node', format: 'esm', outfile: program })
-    const fork = () => start(process.execPath, [program], { stdio: ['ignore', 'inherit', 'inherit', 'ipc'] })
+    const fork = () => start(process.execPath, [program], { stdio: ['ignore', 'inherit', 'inherit'], ipc: true })
     const labs = [fork(), fork()]
     await Promise.all(labs.map((lab) => once(lab, 'message')))
     const over = labs.map((lab) => once(lab, 'exit'))

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { MAX_MOVES, whyNotMove } from '../../../../src/lab/language/challenge/challenge-rules.ts'
 import { examplesOf, matchesMove, parseMovePattern } from '../../../../src/lab/language/challenge/move-pattern.ts'
@@ -81,10 +81,10 @@ test.each([
   expect(parse({ [from]: to }).problems.map(({ line }) => lines[line - 1])).toEqual([at])
 })
 
-test('each example of a pattern matches it, but not with another word or option', () => {
+test('each example of a pattern matches it, but not with another word or option', async () => {
   const part = fc.constantFrom('NODE', 'NODES', '[NODE]', 'x', '{x,y}', '[{y,z}]', '|', '->')
   const options = fc.subarray(['via=NODE', '[as={c1,c2}]', 'for=1s'])
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(part, { maxLength: 8 }), options, (parts, chosen) => {
       const pattern = parseMovePattern(['do', ...parts, ...chosen].join(' '))
       for (const line of examplesOf(pattern, ['n1', 'n2']))
@@ -93,11 +93,11 @@ test('each example of a pattern matches it, but not with another word or option'
   )
 })
 
-test('any line in the rules is read, or reported at its place', () => {
+test('any line in the rules is read, or reported at its place', async () => {
   const piece = fc.oneof(fc.constantFrom(...'{}[]|,=&"() ', 'kill ', 'put ', 'NODE', 'r', '2'), codePoint)
   const text = fc.array(piece).map((pieces) => pieces.join('').replace(/[\r\n]/g, ''))
   const place = levelText().split('\n').indexOf('move: wake NODE') + 1
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom('move', 'repair', 'pause', 'hint'), text, (key, value) => {
       const { problems = [] } = parse({ 'move: wake NODE': `${key}: ${value}` })
       expect(problems.filter(({ line }) => line !== place)).toEqual([])

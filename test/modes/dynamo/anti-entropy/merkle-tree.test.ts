@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { MerkleComparison } from '../../../../src/modes/dynamo/anti-entropy/merkle-comparison.ts'
 import { XorMerkleTree } from '../../../../src/modes/dynamo/anti-entropy/xor-merkle-tree.ts'
@@ -35,8 +35,8 @@ const digest = fc.string({ minLength: 1, maxLength: 6 })
 const entries = fc.uniqueArray(fc.tuple(key, digest), { maxLength: 60, selector: ([k]) => k })
 
 describe('HashTree', () => {
-  it('does not depend on insertion order or on entries that were since removed', () => {
-    fc.assert(
+  it('does not depend on insertion order or on entries that were since removed', async () => {
+    await fc.assert(
       fc.property(
         entries.chain((all) =>
           fc.tuple(fc.constant(all), fc.shuffledSubarray(all, { minLength: all.length }), fc.array(fc.tuple(key, digest))),
@@ -57,8 +57,8 @@ describe('HashTree', () => {
     )
   })
 
-  it('any differing key or digest changes the root', () => {
-    fc.assert(
+  it('any differing key or digest changes the root', async () => {
+    await fc.assert(
       fc.property(entries, key, digest, (all, k, d) => {
         const tree = treeOf(all)
         const before = tree.root
@@ -119,8 +119,8 @@ describe('HashTree', () => {
 describe('MerkleComparison', () => {
   const many = (count: number): [string, string][] => Array.from({ length: count }, (_, i) => [`key${i}`, `v${i}`])
 
-  it('finds exactly the keys that differ', () => {
-    fc.assert(
+  it('finds exactly the keys that differ', async () => {
+    await fc.assert(
       fc.property(entries, entries, fc.integer({ min: 1, max: 40 }), (a, b, atOnce) => {
         const [left, right] = [new Map(a), new Map(b)]
         const expected = [...new Set([...left.keys(), ...right.keys()])].filter((k) => left.get(k) !== right.get(k)).sort()

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { assignPartitions } from '../../../../src/modes/dynamo/ring/partition-assignment.ts'
 import { buildRing, type RingOptions } from '../../../../src/modes/dynamo/ring/ring-builder.ts'
@@ -41,8 +41,8 @@ describe('ring positions', () => {
 })
 
 describe('the membership history determines the ring', () => {
-  it('reordered and duplicated membership changes build the same ring', () => {
-    fc.assert(
+  it('reordered and duplicated membership changes build the same ring', async () => {
+    await fc.assert(
       fc.property(
         history.chain((h) => fc.tuple(fc.constant(h), fc.shuffledSubarray([...h, ...h], { minLength: 2 * h.length }))),
         strategy,
@@ -76,8 +76,8 @@ describe('the membership history determines the ring', () => {
 })
 
 describe('preference lists (§4.3)', () => {
-  it('list every member once, starting with N distinct replicas', () => {
-    fc.assert(
+  it('list every member once, starting with N distinct replicas', async () => {
+    await fc.assert(
       fc.property(history, strategy, fc.constantFrom(1, 3, 5), fc.constantFrom(5, 64), (changes, strategy, n, partitions) => {
         const built = ring(changes, { strategy, n, partitions })
         for (const partition of all(built.partitions)) {
@@ -141,8 +141,8 @@ describe('preference lists (§4.3)', () => {
 describe('strategy 3 (§6.2)', () => {
   const owners = (built: ReturnType<typeof ring>): readonly (string | null)[] => all(built.partitions).map((p) => built.ownerOf(p))
 
-  it('every member owns Q/S partitions, give or take one, after any membership history', () => {
-    fc.assert(
+  it('every member owns Q/S partitions, give or take one, after any membership history', async () => {
+    await fc.assert(
       fc.property(history, fc.constantFrom(8, 64, 100), (changes, partitions) => {
         const built = ring(changes, { partitions, n: 1 })
         const owned = built.members.map((id) => owners(built).filter((owner) => owner === id).length)

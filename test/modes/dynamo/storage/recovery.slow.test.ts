@@ -1,5 +1,5 @@
 /** Tests that a node recovered from its disk, even after compaction, answers all later messages as the original does. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { DynamoCluster, type SentDynamoMessage } from '../support/dynamo-cluster.ts'
 
@@ -73,7 +73,7 @@ function answers({ cluster, keys, messages }: Played, late: readonly number[]) {
   return { observed, values }
 }
 
-test('a recovered node answers as the original does', () => {
+test('a recovered node answers as the original does', async () => {
   const seen = { compactions: 0, reaped: 0, hints: 0 }
   const property = fc.property(
     fc.constantFrom('dotted', 'dotted', 'classic', 'merged', 'lww'),
@@ -95,6 +95,6 @@ test('a recovered node answers as the original does', () => {
       )
     },
   )
-  fc.assert(property, { numRuns: 15, endOnFailure: true })
+  await fc.assert(property, { numRuns: 15, endOnFailure: true })
   for (const [what, count] of Object.entries(seen)) expect(count, what).toBeGreaterThan(0)
 })

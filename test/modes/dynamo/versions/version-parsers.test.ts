@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { decodeContext, encodeContext } from '../../../../src/modes/dynamo/client/context-token.ts'
 import { addDot, NO_EVENTS } from '../../../../src/modes/dynamo/versions/causal-context.ts'
@@ -33,9 +33,9 @@ describe('parsing untrusted message bodies', () => {
     expect(back && digestCopy(back)).toBe(digestCopy(copy))
   })
 
-  test('arbitrary input parses to undefined or a value of its type, and never throws', () => {
+  test('arbitrary input parses to undefined or a value of its type, and never throws', async () => {
     const readers = [parseCopy, parseCausalContext, parseClock, parseVersion, readKey, readValue, parseWriteId, parseActor]
-    fc.assert(
+    await fc.assert(
       fc.property(fc.anything(), (raw) => {
         for (const read of readers) {
           const value = read(raw)
@@ -89,8 +89,8 @@ describe('parsing untrusted message bodies', () => {
 describe('a causal context encoded as text', () => {
   const held = fc.record({ causality, ops: fc.uniqueArray(fc.constantFrom('c1.1', 'c2.30', 'l1.2.7'), { maxLength: 3 }) })
 
-  test('round-trips for its own key, and is rejected for any other', () => {
-    fc.assert(
+  test('round-trips for its own key, and is rejected for any other', async () => {
+    await fc.assert(
       fc.property(held, fc.string(), fc.string(), (one, key, other) => {
         const text = encodeContext(key, one)
         expect(decodeContext(key, text)).toEqual(one)
@@ -100,8 +100,8 @@ describe('a causal context encoded as text', () => {
     )
   })
 
-  test('garbage decodes to null', () => {
-    fc.assert(
+  test('garbage decodes to null', async () => {
+    await fc.assert(
       fc.property(fc.string(), (text) => {
         expect(decodeContext('cart', text)).toBeNull()
       }),

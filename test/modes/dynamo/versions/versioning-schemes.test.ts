@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import {
   addDot,
@@ -21,8 +21,8 @@ const events = fc.array(dot, { maxLength: 14 })
 const setOf = (dots: readonly { actor: string; n: number }[]): CausalContext => dots.reduce(addDot, NO_EVENTS)
 
 describe('causal contexts as sets of dots', () => {
-  test('have a canonical form: any order and grouping of unions gives equal data', () => {
-    fc.assert(
+  test('have a canonical form: any order and grouping of unions gives equal data', async () => {
+    await fc.assert(
       fc.property(events, events, (a, b) => {
         const together = setOf([...a, ...b])
         expect(unionContexts(setOf(a), setOf(b))).toEqual(together)
@@ -33,8 +33,8 @@ describe('causal contexts as sets of dots', () => {
     )
   })
 
-  test('contain exactly the dots that were added, whatever the actor names', () => {
-    fc.assert(
+  test('contain exactly the dots that were added, whatever the actor names', async () => {
+    await fc.assert(
       fc.property(events, dot, (put, asked) => {
         const inside = put.some(({ actor, n }) => actor === asked.actor && n === asked.n)
         expect(hasDot(setOf(put), asked)).toBe(inside)
@@ -42,8 +42,8 @@ describe('causal contexts as sets of dots', () => {
     )
   })
 
-  test("one covers another exactly when it contains all of the other's dots", () => {
-    fc.assert(
+  test("one covers another exactly when it contains all of the other's dots", async () => {
+    await fc.assert(
       fc.property(events, events, (a, b) => {
         const [left, right] = [setOf(a), setOf(b)]
         expect(coversContext(left, right)).toBe(b.every((event) => hasDot(left, event)))
@@ -122,8 +122,8 @@ function pasts(writes: Run['writes'], ops: readonly string[]): Set<string> {
 describe.each(KINDS)('%s: replicas', (kind) => {
   const versioning = make(kind)
 
-  test('merge is associative, commutative and idempotent, and the digest is order-independent', () => {
-    fc.assert(
+  test('merge is associative, commutative and idempotent, and the digest is order-independent', async () => {
+    await fc.assert(
       fc.property(steps, (list) => {
         const { replicas } = run(versioning, list)
         const [a, b, c] = ['n1', 'n2', 'n3'].map((node) => replicas.at(node)) as [KeyCopy, KeyCopy, KeyCopy]
@@ -137,8 +137,8 @@ describe.each(KINDS)('%s: replicas', (kind) => {
     )
   })
 
-  test('replicas that all exchange their copies end with equal digests', () => {
-    fc.assert(
+  test('replicas that all exchange their copies end with equal digests', async () => {
+    await fc.assert(
       fc.property(steps, fc.integer(), (list, seed) => {
         const { replicas } = run(versioning, list)
         const nodes = ['n1', 'n2', 'n3', 'n4']
@@ -158,8 +158,8 @@ describe.each(KINDS)('%s: replicas', (kind) => {
 })
 
 describe.each(['dotted', 'merged'] as const)('%s: a write supersedes only what its context contains', (kind) => {
-  test('in any run, every write is present or was superseded by one whose context contained it', () => {
-    fc.assert(
+  test('in any run, every write is present or was superseded by one whose context contained it', async () => {
+    await fc.assert(
       fc.property(steps, (list) => {
         const { replicas, writes } = run(make(kind), list)
         const { ops } = replicas.read('n1', 'n2', 'n3', 'n4')
@@ -171,8 +171,8 @@ describe.each(['dotted', 'merged'] as const)('%s: a write supersedes only what i
   })
 })
 
-test('dotted: no superseded write remains as a sibling', () => {
-  fc.assert(
+test('dotted: no superseded write remains as a sibling', async () => {
+  await fc.assert(
     fc.property(steps, (list) => {
       const { replicas, writes } = run(make('dotted'), list)
       const replaced = new Set([...writes.values()].flatMap((knew) => [...knew]))

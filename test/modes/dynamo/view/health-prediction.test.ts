@@ -1,5 +1,5 @@
 /** Tests Dynamo's health prediction, which rates each key range for each live coordinator. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { predictDynamoHealth } from '../../../../src/modes/dynamo/view/health-prediction.ts'
 import { cachedRingOf } from '../../../../src/modes/dynamo/view/ring-from-statuses.ts'
@@ -268,8 +268,8 @@ describe('other settings', () => {
     expect(predictDynamoHealth(view({ dead: ['n1', 'n2', 'n3'] }))).toMatchObject({ state: 'unhealthy', uncertain: true, writes: 'some' })
   })
 
-  it('the reason has at most ten words', () => {
-    fc.assert(
+  it('the reason has at most ten words', async () => {
+    await fc.assert(
       fc.property(
         fc.subarray(nodeIds(5)),
         fc.integer({ min: 1, max: 3 }),

@@ -1,5 +1,5 @@
 /** Tests which tasks must run again when a worker is lost, and which need not. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { isTaskDone, type MapReduceTask, TaskTable } from '../../../../src/modes/jobs/mapreduce/coordinator/task-table.ts'
 import { quickOr } from '../../../quick-tier.ts'
@@ -65,7 +65,7 @@ function apply(table: TaskTable, [what, n, life, text]: readonly [string, number
   return true
 }
 
-test('a deserialized table responds to all later commands as the original does', () => {
+test('a deserialized table responds to all later commands as the original does', async () => {
   const commands = fc.array(COMMAND, { maxLength: 60, size: 'max' })
   const property = fc.property(fc.boolean(), commands, commands, (hasFiles, before, after) => {
     const original = new TaskTable(hasFiles ? { ...SPEC, lines: null, files: 'texts', out: 'out' } : SPEC, 'execution')
@@ -75,7 +75,7 @@ test('a deserialized table responds to all later commands as the original does',
     expect(answers(restored)).toEqual(answers(original))
     expect(restored).toEqual(original)
   })
-  fc.assert(property, { numRuns: quickOr(20, 100) })
+  await fc.assert(property, { numRuns: quickOr(20, 100) })
 })
 
 test('a table stored without an execution id uses its request id', () => {

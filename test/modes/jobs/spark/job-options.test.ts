@@ -1,5 +1,5 @@
 /** Tests the validation of a Spark job's options. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { isCoordinatedJob, parseJobSpec } from '../../../../src/modes/jobs/mapreduce/job-submission.ts'
 import { parseSparkOptions, sparkOptionsField } from '../../../../src/modes/jobs/spark/job-options.ts'
@@ -22,12 +22,12 @@ test('a job named sums goes to a balancer unless it has an option of Spark', () 
   expect([{}, { cache: 'off' }].map((options) => isCoordinatedJob(job('sums', options as Record<string, string>)))).toEqual([false, true])
 })
 
-test('the driver accepts all options that the client accepts', () => {
+test('the driver accepts all options that the client accepts', async () => {
   const count = fc.oneof(fc.integer({ min: -1, max: 18 }).map(String), fc.string())
   const given = fc.record({ rounds: count, parts: count, checkpoint: count }, { requiredKeys: [] })
   const property = fc.property(fc.constantFrom('sums', 'ranks'), given, (name, options) => {
     const parsed = parseSparkOptions(name, options)
     return typeof parsed === 'string' || sparkOptionsField(parsed)
   })
-  fc.assert(property, { numRuns: 300 })
+  await fc.assert(property, { numRuns: 300 })
 })

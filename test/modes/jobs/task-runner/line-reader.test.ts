@@ -2,7 +2,7 @@
 import { mkdirSync, truncateSync } from 'node:fs'
 import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { rangesOf, splitInput } from '../../../../src/modes/jobs/task-runner/input/input-splits.ts'
 import { readRangeLines } from '../../../../src/modes/jobs/task-runner/input/line-reader.ts'
@@ -37,7 +37,7 @@ test('each line is read exactly once and intact, wherever the file is split', as
     maxLength: 12,
   })
   await fc.assert(
-    fc.asyncProperty(texts, fc.constantFrom(...ENCODERS), fc.integer({ min: 1, max: 9 }), async (text, encode, taskBytes) => {
+    fc.property(texts, fc.constantFrom(...ENCODERS), fc.integer({ min: 1, max: 9 }), async (text, encode, taskBytes) => {
       expect(await linesOf(encode(text), taskBytes)).toEqual(text.replace(/(?:\r\n|\r|\n)$/, '').split(/\r\n|\r|\n/))
     }),
     { numRuns: quickOr(20, 150) },

@@ -1,5 +1,5 @@
 /** Tests that whatever a user's map or reduce returns leads to the right result or to a failure that explains the problem. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { encodeResult, encodeValue, formatResultLine } from '../../../../src/modes/jobs/mapreduce/value-encoding.ts'
 import type { UserFunctions } from '../../../../src/modes/jobs/task-runner/user-function-loader.ts'
@@ -116,8 +116,8 @@ test('a result may hold a BigInt, a Set, a Map and a Date', () => {
   )
 })
 
-test('any JSON value is written as JSON.stringify writes it', () => {
-  fc.assert(fc.property(fc.jsonValue(), (value) => encodeValue(value) === JSON.stringify(value)))
+test('any JSON value is written as JSON.stringify writes it', async () => {
+  await fc.assert(fc.property(fc.jsonValue(), (value) => encodeValue(value) === JSON.stringify(value)))
 })
 
 test('strings are quoted only if they would break their line or column', async () => {
@@ -125,9 +125,9 @@ test('strings are quoted only if they would break their line or column', async (
   expect(formatResultLine('"C:\\Users"', encodeResult('1\t2'))).toBe('"C:\\Users"\t1\t2\n')
 })
 
-test('each key is formatted as one line, distinct from that of any other key', () => {
+test('each key is formatted as one line, distinct from that of any other key', async () => {
   const text = fc.string({ unit: fc.constantFrom('a', 'n', '\\', '"', '\n', '\r', '\t', '\ud800'), maxLength: 4 })
-  fc.assert(
+  await fc.assert(
     fc.property(text, text, (key, value) => {
       const lines = [key, JSON.stringify(key), JSON.stringify(JSON.stringify(key))].map((one) => formatResultLine(one, encodeResult(value)))
       for (const line of lines) expect(line.isWellFormed() && /^[^\n\r\t]*\t[^\n\r]*\n$/.test(line)).toBe(true)

@@ -1,5 +1,5 @@
 /** Tests decimal numbers, hashed tables, and selects of ranges. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { complete } from '../../../../src/lab/language/tab-completion.ts'
 import { parseTableDefinitions } from '../../../../src/models/tables/definition-parser.ts'
@@ -47,10 +47,10 @@ test.each([
   expect(keysOf(groups, query)).toBe(keys)
 })
 
-test('every fragmentation answers a range as a filter of all rows does', () => {
+test('every fragmentation answers a range as a filter of all rows does', async () => {
   const price = fc.integer({ min: -12, max: 12 }).map((quarters) => quarters / 4)
   const cut = fc.constantFrom('rows price: ..-1.25 2.. | -1..0.5 | 0.75..1.75', HASHED, 'rows hash id', 'columns')
-  fc.assert(
+  await fc.assert(
     fc.property(cut, fc.array(fc.option(price)), price, price, (chosen, prices, low, high) => {
       const groups = filled(
         chosen,
@@ -67,10 +67,10 @@ test('every fragmentation answers a range as a filter of all rows does', () => {
   )
 })
 
-test('any condition is answered or refused as malformed', () => {
+test('any condition is answered or refused as malformed', async () => {
   const groups = filled(RANGED)
   const pieces = fc.array(fc.constantFrom('price', 'price=', 'id<', '>', '=', '..', '.', '-', '5', '"', ' ', 'null'))
-  fc.assert(fc.property(pieces, (all) => [undefined, 'malformed'].includes(groups.run('select', all.join('')).code)))
+  await fc.assert(fc.property(pieces, (all) => [undefined, 'malformed'].includes(groups.run('select', all.join('')).code)))
 })
 
 test.each([

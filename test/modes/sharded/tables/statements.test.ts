@@ -1,5 +1,5 @@
 /** Unit tests for table statements: the rules for values, writes and repairs. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { parseTableDefinitions } from '../../../../src/models/tables/definition-parser.ts'
 import { encodePrimaryKey, normalizePrimaryKey } from '../../../../src/models/tables/primary-keys.ts'
@@ -101,12 +101,12 @@ describe('data stored by earlier versions', () => {
     expect(shown(users, 'show=city,account')).toEqual(['Rome Premium'])
   })
 
-  test('any text parses as a row record, and its next version round-trips', () => {
+  test('any text parses as a row record, and its next version round-trips', async () => {
     const texts = fc.oneof(
       fc.string(),
       fc.tuple(fc.string(), fc.json()).map((lines) => lines.join('\n')),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(texts, fc.option(fc.string()), (text, columns) => {
         const record = parseRowRecord(text)
         expect(parseRowRecord(encodeNextVersion(record, { columns }))).toEqual({ ...record, columns, version: record.version + 1 })

@@ -1,6 +1,6 @@
 /** Tests user-defined tables, from parsing the definition in the setting to storing rows in two groups. */
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { parseTableDefinitions } from '../../../../src/models/tables/definition-parser.ts'
 import { decodePrimaryKey, encodePrimaryKey } from '../../../../src/models/tables/primary-keys.ts'
@@ -59,8 +59,8 @@ const VALUES = fc.uniqueArray(
   { minLength: 2, maxLength: 6 },
 )
 
-test('a table definition preserves arbitrary values when parsed', () => {
-  fc.assert(
+test('a table definition preserves arbitrary values when parsed', async () => {
+  await fc.assert(
     fc.property(NAMES, VALUES, fc.nat(), (names, values, at) => {
       const column = names[at % names.length] ?? ''
       const text = `t: ${names.join(' ')}, rows ${column}: ${values.map((value) => JSON.stringify(value)).join(' | ')}`
@@ -75,7 +75,7 @@ test('a table definition preserves arbitrary values when parsed', () => {
   )
 })
 
-test('any input parses to a table or to a one-line error', () => {
+test('any input parses to a table or to a one-line error', async () => {
   const words = fc.constantFrom(
     't',
     'a',
@@ -98,7 +98,7 @@ test('any input parses to a table or to a one-line error', () => {
     ' ',
     '\n',
   )
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.oneof(
         fc.string(),
@@ -114,8 +114,8 @@ test('any input parses to a table or to a one-line error', () => {
   )
 })
 
-test('a primary key round-trips through its string encoding', () => {
-  fc.assert(
+test('a primary key round-trips through its string encoding', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.string({ minLength: 1 }), { minLength: 1, maxLength: 4 }), (values) => {
       expect(decodePrimaryKey(encodePrimaryKey(values))).toEqual(values)
       expect(encodePrimaryKey(values)).not.toContain('/')

@@ -2,7 +2,7 @@
  * Tests the single and the replicated controller under random crashes, partitions and slow disks: an announced decision is never lost, and
  * a deposed controller never answers as the leader.
  */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { ControllerHost, ControllerLogic } from '../../../../src/modes/shared/controller/controller-interfaces.ts'
 import { ReplicatedController } from '../../../../src/modes/shared/controller/replicated-controller.ts'
@@ -123,7 +123,7 @@ class Council {
 
 const step = fc.tuple(fc.constantFrom('add', 'add', 'ask', 'wait', 'power-cycle', 'cut', 'stall'), fc.nat(2))
 
-function survives(size: number, isHasty: boolean, numRuns: number): void {
+async function survives(size: number, isHasty: boolean, numRuns: number) {
   const property = fc.property(fc.array(step, { minLength: 10, maxLength: 30 }), (steps) => {
     const council = new Council(size, isHasty)
     council.decideOnce()
@@ -138,13 +138,13 @@ function survives(size: number, isHasty: boolean, numRuns: number): void {
     for (const id of council.members.keys()) council.powerCycle(id)
     council.decideOnce()
   })
-  fc.assert(property, { numRuns })
+  await fc.assert(property, { numRuns })
 }
 
 test.each([1, 3])('%i member(s): a new controller leader starts with all announced state', (size) => survives(size, false, quickOr(4, 25)))
 
-test('a controller store that announces state before fsync is caught', () => {
-  expect(() => survives(1, true, 25)).toThrow()
+test('a controller store that announces state before fsync is caught', async () => {
+  await expect(survives(1, true, 25)).rejects.toThrow()
 })
 
 test.each(['v0', 'v1', 'v2'])('%s, paused and partitioned while the others continue, does not act as leader when it resumes', (id) => {

@@ -5,7 +5,7 @@
 import { start } from '../../../start.ts'
 
 const [program = '', ...configs] = process.argv.slice(2)
-const children = configs.map((config) => start(process.execPath, [program, config], { stdio: ['ignore', 'ignore', 'inherit', 'ipc'] }))
+const children = configs.map((config) => start(process.execPath, [program, config], { stdio: ['ignore', 'ignore', 'inherit'], ipc: true }))
 const pids = children.flatMap((child) => child.pid ?? [])
 const going = new Set<unknown>()
 for (const child of children) {

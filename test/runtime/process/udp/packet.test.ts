@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { MAX_DATAGRAM_BYTES } from '../../../../src/runtime/node/wire/envelope.ts'
 import { DATAGRAM_HEADER_BYTES, MAX_PACKET_BYTES, PacketWriter, readPacket } from '../../../../src/runtime/process/udp/packet.ts'
@@ -18,16 +18,16 @@ function read(packet) {
   return { isWhole, list }
 }
 
-it('reads back the datagrams that were written, in order', () => {
-  fc.assert(
+it('reads back the datagrams that were written, in order', async () => {
+  await fc.assert(
     fc.property(datagrams, (list) => {
       expect(read(write(list))).toEqual({ isWhole: true, list })
     }),
   )
 })
 
-it('reads only the whole datagrams of a truncated packet, and reports the truncation', () => {
-  fc.assert(
+it('reads only the whole datagrams of a truncated packet, and reports the truncation', async () => {
+  await fc.assert(
     fc.property(datagrams, fc.nat(), (list, cut) => {
       const packet = write(list)
       const length = cut % packet.length
@@ -38,8 +38,8 @@ it('reads only the whole datagrams of a truncated packet, and reports the trunca
   )
 })
 
-it('never reads beyond arbitrary bytes', () => {
-  fc.assert(
+it('never reads beyond arbitrary bytes', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ max: 2, maxLength: 600, size: 'max' }), (packet) => {
       const { isWhole, list } = read(packet)
       const length = list.reduce((sum, [, , bytes]) => sum + DATAGRAM_HEADER_BYTES + bytes.length, 0)

@@ -1,6 +1,6 @@
 /** Runs generated programs on the virtual event loop and on Node's own, and compares the order of their callbacks. */
 import { setImmediate as nextImmediate, setTimeout as sleep } from 'node:timers/promises'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { quickOr } from '../../../quick-tier.ts'
 import { openLoop } from './event-loop-harness.ts'
@@ -60,7 +60,7 @@ async function orderInNode(source: string): Promise<unknown[]> {
 }
 
 it.each(Object.entries(TASKS))("runs ticks, microtasks and %s in Node's order", async (_, tasks) => {
-  const property = fc.asyncProperty(programs(tasks, DEPTH), async (body) => {
+  const property = fc.property(programs(tasks, DEPTH), async (body) => {
     const source = `const events = require('events'), timers = require('timers/promises'); log(0); ${body.replace(/#/g, (_, at) => at)}`
     const { run, fireAll, logged } = openLoop()
     run(source)

@@ -1,7 +1,6 @@
 /** Names the faults of links. Equal faults on several links get one caption, since more would overlap. */
 import { compareIds } from '../../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../../protocol/machine.ts'
-import { groupBy } from '../../../../util/group-by.ts'
 import { type Link, stateOfLink } from '../network.ts'
 
 /** With more endpoints, a caption does not list them. */
@@ -12,7 +11,7 @@ type Direction = readonly [from: EndpointId, to: EndpointId]
 /** Returns the links that bear a caption: the first of each kind. A cut link has only its mark. */
 export function linkCaptions(links: readonly Link[]): ReadonlyMap<Link, string> {
   const captioned = links.filter((link) => ['impaired', 'one-way'].includes(stateOfLink(link)))
-  const groups = [...groupBy(captioned, (link) => (stateOfLink(link) === 'one-way' ? '' : wordsOf(link))).values()]
+  const groups = [...Map.groupBy(captioned, (link) => (stateOfLink(link) === 'one-way' ? '' : wordsOf(link))).values()]
   return new Map(groups.flatMap((group) => (group[0] === undefined ? [] : [[group[0], captionOf(group[0], group)] as const])))
 }
 

@@ -3,7 +3,6 @@ import type { ImpairedLink, MessageInFlight } from '../../../../events/event-typ
 import { isHeld } from '../../../../events/partition-sides.ts'
 import { isClient } from '../../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../../protocol/machine.ts'
-import { groupBy } from '../../../../util/group-by.ts'
 
 export interface Passage {
   readonly from: EndpointId
@@ -96,7 +95,7 @@ function stopOf(why: 'link' | 'receiver', before: Flight | undefined, nowNs: num
 
 /** The messages of one datagram are drawn as one, under the name of the first that is not routine. */
 function datagramsOf(messages: readonly MessageInFlight[]): [key: string, message: MessageInFlight][] {
-  return [...groupBy(messages, ({ from, to, sentNs, dueNs }) => `${from} ${to} ${sentNs} ${dueNs}`)].flatMap(([key, together]) => {
+  return [...Map.groupBy(messages, ({ from, to, sentNs, dueNs }) => `${from} ${to} ${sentNs} ${dueNs}`)].flatMap(([key, together]) => {
     const notable = together.filter(({ isRoutine }) => !isRoutine)
     const firsts = notable.filter(({ number }, at) => notable.findIndex((other) => other.number === number) === at)
     return (firsts.length > 0 ? firsts : together.slice(0, 1)).map((message, at): [string, MessageInFlight] => [`${key} ${at}`, message])

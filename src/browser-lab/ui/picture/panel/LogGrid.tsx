@@ -1,7 +1,6 @@
 /** The replicated logs as a grid: a row for each node, a column for each index, and the term and the command in each entry. */
 import type { JSX } from 'preact'
 import type { NodeScene } from '../../../../events/scene/scene.ts'
-import { groupBy } from '../../../../util/group-by.ts'
 import type { PictureScene } from '../../../messages.ts'
 import { clamp } from '../geometry.ts'
 import type { Frame } from '../layout/frame.ts'
@@ -53,7 +52,7 @@ export function LogGrid({ scene, frame }: { readonly scene: PictureScene; readon
   return (
     <div class={isLow ? 'logs low' : 'logs'} style={style}>
       {isPanelBeside && <h3>{`Logs, with each entry's ${scene.leaderLabels.term}`}</h3>}
-      {[...groupBy(logged, ({ strip }) => strip?.name ?? '')].map(([name, nodes]) => (
+      {[...Map.groupBy(logged, ({ strip }) => strip?.name ?? '')].map(([name, nodes]) => (
         <Log key={name} {...{ name, nodes, matches, width, wrap, cellWidth, sideOf, leaders }} />
       ))}
       <p class="key">

@@ -5,7 +5,6 @@ import { explainActorAlias } from '../../../../protocol/actor-aliases.ts'
 import type { StoredVersion } from '../../../../protocol/display-types.ts'
 import { compareIds } from '../../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../../protocol/machine.ts'
-import { groupBy } from '../../../../util/group-by.ts'
 import type { PictureScene } from '../../../messages.ts'
 import { nodeHue, STATE_WORDS } from '../node-look.ts'
 import { stampOf } from './version-stamps.ts'
@@ -16,7 +15,7 @@ export function Versions({ scene }: { readonly scene: PictureScene }): JSX.Eleme
   const { homes = [] } = scene.keys.find((placement) => placement.key === key) ?? {}
   const holders = Object.keys(versions).filter((id) => !homes.includes(id) && (versions[id]?.length ?? 0) > 0)
   const stateOf = (id: EndpointId): NodeState => scene.nodes.find((node) => node.id === id)?.state ?? 'live'
-  const rows = groupBy([...homes.toSorted(compareIds), ...holders], (id) => JSON.stringify([stateOf(id), versions[id] ?? []]))
+  const rows = Map.groupBy([...homes.toSorted(compareIds), ...holders], (id) => JSON.stringify([stateOf(id), versions[id] ?? []]))
   const all = Object.values(versions).flat()
   const alias = explainActorAlias(all)
   return (

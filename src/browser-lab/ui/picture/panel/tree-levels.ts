@@ -1,6 +1,5 @@
 /** Lays out a tree with its root at the top. Each depth is one row, so that many small siblings need little room. */
 import type { PictureVertex } from '../../../../protocol/public/types.ts'
-import { groupBy } from '../../../../util/group-by.ts'
 import { clamp } from '../geometry.ts'
 import type { TreeCell } from './tree-cells.ts'
 
@@ -18,12 +17,12 @@ export interface PlacedVertex {
 
 export function isBroad(cells: readonly TreeCell[]): boolean {
   const children = cells.filter(({ rise }) => rise !== null)
-  return [...groupBy(children, ({ vertex }) => vertex.parent).values()].some(({ length }) => length > MAX_CHILDREN_IN_ROWS)
+  return [...Map.groupBy(children, ({ vertex }) => vertex.parent).values()].some(({ length }) => length > MAX_CHILDREN_IN_ROWS)
 }
 
 /** A row lies as nearly below its parents as the widest row allows. The cells are in depth-first order, so no edges cross. */
 export function treeLevels(cells: readonly TreeCell[], widthOf: (vertex: PictureVertex) => number): readonly (readonly PlacedVertex[])[] {
-  const levels = [...groupBy(cells, ({ column }) => column).values()].map((level) => level.map(({ vertex }) => vertex))
+  const levels = [...Map.groupBy(cells, ({ column }) => column).values()].map((level) => level.map(({ vertex }) => vertex))
   const totalOf = (level: readonly PictureVertex[]): number => level.reduce((sum, vertex) => sum + widthOf(vertex), 0)
   const widest = Math.max(...levels.map(totalOf))
   const centres = new Map<PictureVertex['parent'], number>()

@@ -31,7 +31,7 @@ export class MessageReader {
   }
 
   push(bytes: Buffer): void {
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       if (this.#current === null) this.#readHeader(bytes.readUInt8(at++))
       const current = this.#current
       if (current === null) continue
@@ -75,7 +75,7 @@ export function stringsOf(body: Buffer): readonly string[] {
 /** Returns the columns of a DataRow message. NULL becomes the empty string. */
 export function columnsOf(body: Buffer): readonly string[] {
   const columns: string[] = []
-  for (let at = 2; at < body.length; ) {
+  for (let at = 2; at < body.length;) {
     const end = at + 4 + Math.max(0, body.readInt32BE(at))
     columns.push(body.toString('latin1', at + 4, end))
     at = end

@@ -46,7 +46,7 @@ export function nameMatcher(pattern: string): (name: string) => boolean {
     // `star` is the position of the latest `*` in the pattern. On a mismatch, matching backtracks to that star and lets it take one more
     // character. Earlier stars never need to be revisited.
     let [star, starEnd, at] = [-1, 0, 0]
-    for (let i = 0; i < characters.length; ) {
+    for (let i = 0; i < characters.length;) {
       const token = tokens[at]
       if (token === '*') [star, starEnd] = [at++, i]
       else if (token !== undefined && accepts(token, characters[i] as string)) [at, i] = [at + 1, i + 1]

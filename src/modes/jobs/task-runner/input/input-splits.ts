@@ -66,7 +66,7 @@ function groupIntoSplits(inputs: readonly InputRange[], taskBytes: number): Inpu
   const tasks: InputRange[][] = []
   let remainingBytes = 0
   for (const [path, , size, format] of inputs)
-    for (let from = 0; from < size; ) {
+    for (let from = 0; from < size;) {
       if (remainingBytes <= 0) {
         tasks.push([])
         remainingBytes = taskBytes

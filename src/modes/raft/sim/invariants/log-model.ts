@@ -1,6 +1,7 @@
 /** A model of a node's term, vote and log, rebuilt from its WAL records rather than from the status that it reports. */
+
 import { Violation } from '../../../../sim/invariants/invariant-checker.ts'
-import { crc32 } from '../../../../util/io/native-crc32.ts'
+import { portableCrc32 } from '../../../../util/portable-crc32.ts'
 import type { Membership } from '../../membership/membership.ts'
 import type { SnapshotMarker } from '../../snapshot/snapshot-format.ts'
 import { decodeRaftRecord, type RaftWalRecord } from '../../storage/wal-records.ts'
@@ -84,7 +85,7 @@ export class RaftLogModel {
         throw new Violation('persist order', `${node} stored an entry of term ${term} before it stored that term as its current term`)
       if (index <= this.last) this.entries.length = index - 1
       const membership = command.kind === 'members' ? command.membership : this.membership
-      this.entries.push({ term, digest: crc32(bytes, this.digestAt(index - 1) ?? 0), membership })
+      this.entries.push({ term, digest: portableCrc32(bytes, this.digestAt(index - 1) ?? 0), membership })
     } else if (record.kind === 'snapshot') {
       this.#applySnapshotMarker(node, record.note)
     }

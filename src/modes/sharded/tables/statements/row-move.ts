@@ -67,7 +67,7 @@ export function* resolveLock(copy: RowCopy, target: RowCopy): StatementSteps<Sta
 function* unlock(locked: RowCopy, columns: string | null): StatementSteps<StatementResult | null> {
   // Retry a failed compare-and-set while the same lock is present. Aborting another move, into this fragment, bumps the record's version
   // without removing the lock.
-  for (let copy = locked; copy.lock?.id === locked.lock?.id; ) {
+  for (let copy = locked; copy.lock?.id === locked.lock?.id;) {
     const [answer = NO_ANSWER] = yield [casRequest(copy, { columns, lock: undefined })]
     if (answer.outcome === 'ok') break
     if (answer.code !== 'conflict' || answer.was === undefined) return definiteFailure(answer)

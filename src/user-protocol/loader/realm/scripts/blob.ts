@@ -14,7 +14,7 @@ function bytesOf(part: Part): Uint8Array {
   return contents.get(part as object) ?? Buffer.from(String(part))
 }
 
-const copyOf = (blob: Blob): Uint8Array => new Uint8Array(bytesOf(blob))
+const copyOf = (blob: Blob): Uint8Array<ArrayBuffer> => new Uint8Array(bytesOf(blob))
 
 class Blob {
   readonly #type: string

@@ -1,5 +1,5 @@
 /** `node:stream/consumers`. */
-type Source = AsyncIterable<string | Uint8Array>
+type Source = AsyncIterable<string | Uint8Array<ArrayBuffer>>
 
 export async function blob(source: Source): Promise<Blob> {
   const chunks = []

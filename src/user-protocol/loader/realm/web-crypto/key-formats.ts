@@ -1,5 +1,5 @@
 /** Imports and exports the keys of Web Crypto. */
-import { createPrivateKey, createPublicKey, createSecretKey, ECDH, type JsonWebKey, type KeyObject } from 'node:crypto'
+import { createPrivateKey, createPublicKey, createSecretKey, ECDH, type KeyObject, type webcrypto } from 'node:crypto'
 import { bufferOf } from '../foreign-values.ts'
 import { type Algorithm, type Bytes, type CryptoKey, fail, hashOf, materialOf, required } from './crypto-key.ts'
 
@@ -49,16 +49,16 @@ export function curveOf({ namedCurve }: Algorithm): Curve {
 }
 
 /** Returns the JSON Web Key of an elliptic curve's point. */
-export function pointAsJwk(algorithm: Algorithm, point: Buffer): JsonWebKey {
+export function pointAsJwk(algorithm: Algorithm, point: Buffer): webcrypto.JsonWebKey {
   const { name, size } = curveOf(algorithm)
   const whole = ECDH.convertKey(point, name) as Buffer
   const [x, y] = [whole.toString('base64url', 1, 1 + size), whole.toString('base64url', 1 + size)]
   return { kty: 'EC', crv: String(algorithm.namedCurve), x, y }
 }
 
-export function readKey(format: string, data: Bytes | JsonWebKey, algorithm: Algorithm): KeyObject {
+export function readKey(format: string, data: Bytes | webcrypto.JsonWebKey, algorithm: Algorithm): KeyObject {
   const { type } = kindOf(algorithm)
-  if (format === 'jwk') return readJwk(data as JsonWebKey, type)
+  if (format === 'jwk') return readJwk(data as webcrypto.JsonWebKey, type)
   const key = bufferOf(data as Bytes)
   if (type === 'secret' && format === 'raw') return createSecretKey(key)
   if (type !== 'secret' && format === 'spki') return createPublicKey({ key, format: 'der', type: 'spki' })
@@ -67,7 +67,7 @@ export function readKey(format: string, data: Bytes | JsonWebKey, algorithm: Alg
   return readJwk(type === 'ec' ? pointAsJwk(algorithm, key) : { kty: 'OKP', crv: algorithm.name, x: key.toString('base64url') }, type)
 }
 
-function readJwk(key: JsonWebKey, type: string): KeyObject {
+function readJwk(key: webcrypto.JsonWebKey, type: string): KeyObject {
   if (key.kty === undefined || (key.kty === 'oct') !== (type === 'secret')) fail('DataError', 'Invalid JWK "kty" Parameter')
   if (type === 'secret') return createSecretKey(key.k ?? fail('DataError', 'Invalid keyData'), 'base64url')
   return (key.d === undefined ? createPublicKey : createPrivateKey)({ key, format: 'jwk' })
@@ -107,12 +107,12 @@ export function jwkAlgorithm(algorithm: Algorithm): string | undefined {
   return `${{ HMAC: 'HS', 'RSA-PSS': 'PS' }[name] ?? 'RS'}${bits}`
 }
 
-export function writeKey(format: string, key: CryptoKey): Buffer | JsonWebKey {
+export function writeKey(format: string, key: CryptoKey): Buffer | webcrypto.JsonWebKey {
   const material = materialOf(key)
   if (!key.extractable) fail('InvalidAccessError', 'key is not extractable')
   if (format === 'jwk') {
     const alg = jwkAlgorithm(key.algorithm)
-    return { key_ops: key.usages, ext: true, ...(alg && { alg }), ...material.export({ format }) }
+    return { key_ops: [...key.usages], ext: true, ...(alg && { alg }), ...material.export({ format }) }
   }
   if (format === 'raw' && key.type === 'secret') return material.export()
   if ((format === 'spki' && key.type === 'public') || (format === 'pkcs8' && key.type === 'private'))

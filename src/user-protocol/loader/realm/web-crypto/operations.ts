@@ -42,7 +42,7 @@ function cipherName({ algorithm: { name, length } }: CryptoKey): string {
 }
 
 const initialVector = ({ name, iv }: Algorithm): Buffer => (name === 'AES-KW' ? KEY_WRAP_IV : bytes(iv, 'iv'))
-const finish = (cipher: crypto.Cipher | crypto.Decipher, data: Buffer): Buffer => Buffer.concat([cipher.update(data), cipher.final()])
+const finish = (cipher: crypto.Cipheriv | crypto.Decipheriv, data: Buffer): Buffer => Buffer.concat([cipher.update(data), cipher.final()])
 
 /** Only the last `length` bits of the counter count, and they wrap around. OpenSSL would carry into the other bits. */
 function counterMode(algorithm: Algorithm, key: CryptoKey, data: Buffer): Buffer {

@@ -1,5 +1,5 @@
 /** `crypto.subtle` in a realm. Node runs its functions on other threads; these compute at once, and return the realm's promises. */
-import { createHash, createPublicKey, type Hash, type JsonWebKey, type KeyObject } from 'node:crypto'
+import { createHash, createPublicKey, type Hash, type KeyObject, type webcrypto } from 'node:crypto'
 import { bufferOf, cloneInto, type Global } from '../foreign-values.ts'
 import { type Algorithm, type Bytes, CryptoKey, fail, failingAs, materialOf, type Named, type RandomBytes, spelling } from './crypto-key.ts'
 import { ALGORITHMS, describeKey, jwkAlgorithm, kindOf, readKey, writeKey } from './key-formats.ts'
@@ -28,7 +28,7 @@ function startHash(given: Named): Hash {
   }
 }
 
-function checkJwk({ ext, key_ops: operations, alg, use }: JsonWebKey, key: CryptoKey): void {
+function checkJwk({ ext, key_ops: operations, alg, use }: webcrypto.JsonWebKey, key: CryptoKey): void {
   const expected = jwkAlgorithm(key.algorithm)
   const isForSignatures = kindOf(key.algorithm).usages.includes('sign')
   if (ext === false && key.extractable) fail('DataError', 'JWK "ext" Parameter and extractable mismatch')
@@ -51,10 +51,10 @@ function synchronousSubtle(global: Global, randomBytes: RandomBytes) {
     return new CryptoKey(material, cloneInto(global, describeKey(material, algorithm)), options)
   }
 
-  function importKey(format: string, data: Bytes | JsonWebKey, given: Named, ...rights: Rights): CryptoKey {
+  function importKey(format: string, data: Bytes | webcrypto.JsonWebKey, given: Named, ...rights: Rights): CryptoKey {
     const algorithm = normalize(given)
     const key = failingAs('DataError', () => makeKey(readKey(format, data, algorithm), algorithm, ...rights))
-    if (format === 'jwk') checkJwk(data as JsonWebKey, key)
+    if (format === 'jwk') checkJwk(data as webcrypto.JsonWebKey, key)
     return key
   }
 

@@ -2,7 +2,7 @@
 import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, onTestFinished, test } from 'vitest'
 import { Gateway } from '../../../../../src/drivers/servers/etcd/gateway.ts'
 import { EtcdSession } from '../../../../../src/drivers/servers/etcd/session.ts'
@@ -84,7 +84,7 @@ test('the option of a get overrides the setting, and only a linearizable read as
   ])
 })
 
-test('an error that only quotes a refusal has an unknown outcome', () => {
+test('an error that only quotes a refusal has an unknown outcome', async () => {
   const isUnknown = (text: string): boolean => classifyEtcdError(`${text}: etcdserver: no leader`).outcome === 'info'
-  fc.assert(fc.property(fc.string(), isUnknown), { numRuns: 50 })
+  await fc.assert(fc.property(fc.string(), isUnknown), { numRuns: 50 })
 })

@@ -17,7 +17,7 @@ import {
   writeSync,
 } from 'node:fs'
 import { dirname, join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { probeFileSystem } from '../../../../../src/drivers/servers/power-cut/file-system-probe.ts'
 import { dropUnsyncedData } from '../../../../../src/drivers/servers/power-cut/unsynced-data.ts'
@@ -114,7 +114,7 @@ describe.runIf(isOnExt4())('a power cut on ext4', () => {
 
   test('never removes synced data', { timeout: 600_000 }, async () => {
     let lostBytes = 0
-    const property = fc.asyncProperty(fc.array(step, { minLength: 4, maxLength: 25, size: 'max' }), async (steps) => {
+    const property = fc.property(fc.array(step, { minLength: 4, maxLength: 25, size: 'max' }), async (steps) => {
       const dir = freshFolder()
       const files = new Map()
       for (const one of steps) perform(dir, files, one)

@@ -3,7 +3,7 @@
 import { execFileSync } from 'node:child_process'
 import { symlinkSync } from 'node:fs'
 import { join, relative } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { expandBraces, nameMatcher } from '../../../../../src/modes/jobs/task-runner/input/glob.ts'
 import { listInputFiles } from '../../../../../src/modes/jobs/task-runner/input/input-files.ts'
@@ -68,10 +68,10 @@ test('a pipe is refused without being opened', () => {
   expect(() => listed('@', folder)).toThrow('queue is a pipe')
 })
 
-test('a pattern matches what the equivalent regular expression matches', () => {
+test('a pattern matches what the equivalent regular expression matches', async () => {
   const tokens = { a: 'a', b: 'b', '*': '.*', '?': '.', '[ab]': '[ab]', '[!a]': '[^a]', '[b-c]': '[b-c]' }
   const names = fc.string({ unit: fc.constantFrom('a', 'b', 'c', '😀'), maxLength: 5 })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.constantFrom(...Object.entries(tokens)), { maxLength: 5 }), names, (parts, name) => {
       const expression = new RegExp(`^${parts.map(([, source]) => source).join('')}$`, 'u')
       return nameMatcher(parts.map(([token]) => token).join(''))(name) === expression.test(name)
