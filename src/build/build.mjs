@@ -82,7 +82,6 @@ const programs = {
   'sim-process': 'src/api/sim-process-main.ts',
   tasks: 'src/modes/jobs/task-runner/task-thread.ts',
   'task-process': 'src/modes/jobs/task-runner/task-process.ts',
-  'import-hooks': 'src/modes/jobs/task-runner/import-hooks.ts',
   stage: 'src/course/marking/programs/stage-main.ts',
   challenge: 'src/cli/maelstrom/glomers-main.ts',
   marking: 'src/course/marking/runs/runner-main.ts',

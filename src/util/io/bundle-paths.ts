@@ -23,7 +23,6 @@ export type BundleName =
   | 'sim-process.js'
   | 'tasks.js'
   | 'task-process.js'
-  | 'import-hooks.js'
   | 'marking.js'
   | 'stage.js'
   | 'challenge.js'

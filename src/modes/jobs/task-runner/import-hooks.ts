@@ -1,9 +1,9 @@
 /**
  * Node module hooks for importing the user's map/reduce file and its imports. They strip TypeScript types without changing line numbers,
- * and resolve relative imports as TypeScript does. Packages are left to Node.
+ * and resolve relative imports as TypeScript does. Packages and `require` are left to Node.
  */
 import { statSync } from 'node:fs'
-import type { LoadHook, ResolveHook } from 'node:module'
+import type { LoadHookSync, ResolveHookSync } from 'node:module'
 import { extname } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { compileFunction } from 'node:vm'
@@ -15,9 +15,9 @@ function isUserFile(url: string): boolean {
   return url.startsWith('file:') && !url.includes('/node_modules/')
 }
 
-export const resolve: ResolveHook = (specifier, context, next) => {
+export const resolve: ResolveHookSync = (specifier, context, next) => {
   const { parentURL = '' } = context
-  if (!isUserFile(parentURL) || !/^\.\.?(?:\/|$)/.test(specifier)) return next(specifier, context)
+  if (!context.conditions.includes('import') || !isUserFile(parentURL) || !/^\.\.?(?:\/|$)/.test(specifier)) return next(specifier, context)
   const candidates = importCandidates(specifier, { prefersTypeScript: /\.m?ts$/.test(parentURL) })
   const found = candidates.find((name) => statSync(new URL(name, parentURL), { throwIfNoEntry: false })?.isFile())
   if (found !== undefined) return next(found, context)
@@ -29,8 +29,8 @@ export const resolve: ResolveHook = (specifier, context, next) => {
   throw new Error(`there is no file ${specifier} to import (${displayPath(parent)}${line > 0 ? `:${line}` : ''})`)
 }
 
-export const load: LoadHook = (url, context, next) => {
-  if (!url.startsWith('file:')) return next(url, context)
+export const load: LoadHookSync = (url, context, next) => {
+  if (!context.conditions.includes('import') || !url.startsWith('file:')) return next(url, context)
   const path = fileURLToPath(url)
   const extension = extname(path)
   if (extension === '.ts' || extension === '.mts')

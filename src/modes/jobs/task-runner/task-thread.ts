@@ -1,11 +1,9 @@
 /** The worker thread that runs a job's functions, one task at a time. Any error in user code becomes a task failure. */
 import { writeSync } from 'node:fs'
-import { register } from 'node:module'
-import { pathToFileURL } from 'node:url'
+import { registerHooks } from 'node:module'
 import { format } from 'node:util'
 import { parentPort } from 'node:worker_threads'
 import { messageOf } from '../../../util/error-message.ts'
-import { bundlePath } from '../../../util/io/bundle-paths.ts'
 import { displayPath } from '../../../util/io/user-script-files.ts'
 import { findBuiltInJob } from '../mapreduce/map-reduce-functions.ts'
 import type { TaskOutcome } from '../mapreduce/worker/worker.ts'
@@ -45,7 +43,8 @@ parentPort?.on('message', async (task: FileTask) => {
 async function runTask(task: FileTask): Promise<TaskOutcome> {
   try {
     if (!hasHooks && findBuiltInJob(task.terms.functions) === undefined) {
-      register(pathToFileURL(bundlePath('import-hooks.js')))
+      const { load, resolve } = await import('./import-hooks.ts')
+      registerHooks({ load, resolve })
       hasHooks = true
     }
     return { output: await Promise.race([aborted, executeTask(task)]), failure: null }
