@@ -1,6 +1,6 @@
 /** Makes the paths in a text relative. An absolute path names the user, and means nothing on another machine. */
 import { homedir } from 'node:os'
-import { dirname, isAbsolute, relative, resolve } from 'node:path'
+import { dirname, isAbsolute, join, relative, resolve } from 'node:path'
 import { packagePath } from '../../package.ts'
 
 /**
@@ -16,9 +16,16 @@ export function pathShortener(known: readonly (string | null | undefined)[]): (t
   const anyRoot = roots.map((root) => RegExp.escape(root)).join('|')
   const pattern = new RegExp(String.raw`(?:file://|(?<![\w./-]))(${anyRoot})(?:(/)|(?![\w-]|\.\w))`, 'g')
   const shorten = (_whole: string, root: string, slash = ''): string => {
-    const way = relative(cwd, root)
+    // From elsewhere, the way into the home folder would name the user.
+    const way = isInHome(root) && !isInHome(cwd) ? join('~', relative(homedir(), root)) : relative(cwd, root)
     if (way !== '') return way + slash
     return slash === '' ? '.' : ''
   }
-  return (text) => (text.includes('/') ? text.replace(pattern, shorten) : text)
+  const launcher = packagePath('bin/splitbrain.js')
+  const command = launcher.startsWith(`${cwd}/`) ? `node ${launcher}` : 'splitbrain'
+  return (text) => (text.includes('/') ? text.replaceAll(`node ${launcher}`, () => command).replace(pattern, shorten) : text)
+}
+
+function isInHome(path: string): boolean {
+  return `${path}/`.startsWith(`${homedir()}/`)
 }
