@@ -5,9 +5,9 @@ import { SCRIPT_SUFFIX, scriptModule } from '../src/build/embedded-scripts.mjs'
 export const embeddedScripts: Plugin = {
   name: 'embedded-scripts',
   enforce: 'pre',
-  configureVitest({ experimental_defineCacheKeyGenerator }) {
+  configureVitest({ defineCacheKeyGenerator }) {
     // The key of Vitest's cache does not cover the files that a script imports, so scripts are not cached.
-    experimental_defineCacheKeyGenerator(({ id }) => (id.endsWith(SCRIPT_SUFFIX) ? false : undefined))
+    defineCacheKeyGenerator(({ id }) => (id.endsWith(SCRIPT_SUFFIX) ? false : undefined))
   },
   async load(id) {
     if (!id.endsWith(SCRIPT_SUFFIX)) return null

@@ -23,7 +23,7 @@ const HARMLESS = {
     'protocol/codec.ts': ['packr', 'unpackr', 'zeroCopyUnpackr', 'scratch'],
     'models/tables/field-syntax.ts': ['FIELD_PATTERN'],
     'models/tables/definition-parser.ts': ['TOKEN'],
-    'util/markdown/block-parser.ts': ['parser'],
+    'util/markdown/block-parser.ts': ['library'],
     'network/stdio/message-journal.ts': ['decoder'],
     'network/stdio/compact-json.ts': ['NUMBER'],
     'network/stdio/envelope.ts': ['STRUCTURE'],

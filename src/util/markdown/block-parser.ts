@@ -44,7 +44,7 @@ const CLOSED_HTML = /^\s*(?:<!(?=--).*-->|<\?.*>|<!\[.*\]\]>|<![a-z].*>|<\w.*<\/
 const library = new MarkdownIt({ html: true, maxNesting: Number.POSITIVE_INFINITY })
 const parser = library.block
 // The library exports no single rule, so this parser has only the one that is needed.
-const { ruler: htmlRuler } = new MarkdownIt.ParserBlock()
+const htmlRuler = new MarkdownIt.ParserBlock().ruler
 htmlRuler.enableOnly('html_block')
 parser.ruler.disable('reference')
 parser.ruler.at(

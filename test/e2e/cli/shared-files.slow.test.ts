@@ -96,7 +96,7 @@ const LABS = {
 function project(labs: Readonly<Record<string, string>>): string {
   const dir = realpathSync(freshFolder())
   cpSync(join(ROOT, 'test/fixtures/talkative'), dir, { recursive: true })
-  writeFileSync(join(dir, 'words.json'), JSON.stringify(words))
+  writeFileSync(`${dir}.json`, JSON.stringify(words))
   writeFileSync(join(dir, 'service.yaml'), stringify(SERVICE))
   for (const [name, text] of Object.entries(labs)) writeFileSync(join(dir, `${name}.md`), text.replace('FOLDER', dir))
   return dir

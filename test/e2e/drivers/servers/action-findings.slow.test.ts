@@ -12,7 +12,7 @@ const codesOf = (list = []) => list.map(({ code }) => code)
 describe.runIf(process.platform === 'linux')('a service with actions', () => {
   test('crashes in a round, whose report has the assertion and its stack', async () => {
     const { dir, splitbrain } = operatedService()
-    const { code, err, suite } = await splitbrain(`${ROUND} --faults kill,delay ${FLAWED}`)
+    const { code, err, suite } = await splitbrain(`${ROUND} --faults kill,delay ${FLAWED} --with-logs`)
     expect([code, suite.incidents[0]?.signature], err).toEqual([1, expect.stringContaining(ASSERTION)])
     expect(suite.exercised.chaos.actions.compact.runs).toBeGreaterThan(0)
     const report = readFileSync(resolve(dir, suite.folder, 'bug-report.md'), 'utf8')

@@ -28,7 +28,7 @@ export async function compiledZooKeeper() {
 /** Runs the lab in `file`, or in `input` if the file is `-`. If `program` is from conda-forge, its folder comes first on PATH. */
 export async function runExampleLab(program, file, input = '') {
   const env = { ...process.env, PATH: [condaFolderOf(program), process.env.PATH].join(delimiter) }
-  const { code, out, err } = await runBuilt(['run', file, '--json', '-', '--patience', '3'], input, freshFolder(), env)
+  const { code, out, err } = await runBuilt(['run', file, '--json', '-', '--with-logs', '--patience', '3'], input, freshFolder(), env)
   expect(out, err).not.toBe('')
   return { code, err, suite: JSON.parse(out).suites[0] }
 }

@@ -14,7 +14,7 @@ async function run(args, commands = []) {
   cpSync(join(ROOT, 'test/fixtures/secrets'), dir, { recursive: true })
   writeFileSync(join(dir, 'lab.md'), `---\nmode: ./service.yaml\nchecks: none\n---\n~~~lab\n${commands.join('\n')}\n~~~\n`)
   const github = { GITHUB_ACTIONS: 'true', GITHUB_STEP_SUMMARY: join(dir, 'out/summary.md') }
-  const flags = ['--folder', 'out', '--report', 'out/report', '--reporter', 'verbose']
+  const flags = ['--folder', 'out', '--report', 'out/report', '--reporter', 'verbose', '--with-logs']
   const env = { ...process.env, ...INHERITED, ...github }
   const { code: exitCode, out, err } = await runBuilt([...args, ...flags], '', dir, env)
   writeFileSync(join(dir, 'out/terminal.txt'), out + err)
@@ -59,13 +59,9 @@ describe.runIf(process.platform === 'linux')('secrets', () => {
       expect(raw).toContain(`hush-${planted}`)
     const [{ cases, settings, reproduce }] = result.suites
     expect(cases[0].commands.map(({ passed }) => passed).lastIndexOf(true)).toBe(5)
-    expect(JSON.parse(settings['app-env'])).toMatchObject({
-      POOL: 'visible-5',
-      DB_PASSWORD: 'SECRET',
-      CACHE: 'SECRET',
-    })
-    expect(settings['app-setup']).toBe('true redis-cli -a SECRET')
-    expect(reproduce).toContain('PAYMENT_SECRET=SECRET')
+    expect(settings['app-env'].split(' ')).toEqual(expect.arrayContaining(['POOL=‹…›', 'DB_PASSWORD=‹…›', 'CACHE=‹…›']))
+    expect(settings['app-setup']).toBe('true ‹…›')
+    expect(reproduce).toContain('PAYMENT_SECRET=‹…›')
   })
 
   it('of a service and its client stay out of a failure, a crash and the name of a configuration', async () => {

@@ -38,7 +38,9 @@ describe.runIf(process.platform === 'linux')('the steps of an action', () => {
   })
 
   test('get a short lab each, of which one finds a bug at the last step', { timeout: 300_000 }, async () => {
-    const { code, err, result, suite } = await handover().splitbrain('chaos --mode ./service.yaml --set flaw=late --seed 1 --rounds 1')
+    const { code, err, result, suite } = await handover().splitbrain(
+      'chaos --mode ./service.yaml --set flaw=late --seed 1 --rounds 1 --with-logs',
+    )
     expect([code, result.suites.length, suite.incidents[0]?.signature], err).toEqual([1, 1, expect.stringContaining('has no owner')])
     expect(suite.testName).toMatch(/^chaos\.short-lab-/)
     const [{ steps, covered, combinations }] = result.shortLabs

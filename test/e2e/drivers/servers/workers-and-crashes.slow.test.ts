@@ -31,7 +31,7 @@ async function runLab(keys, steps, mode = './mine.yaml') {
   writeFileSync(join(dir, 'worker.mjs'), WORKER)
   writeFileSync(join(dir, 'mine.yaml'), SERVICE)
   writeFileSync(join(dir, 'lab.md'), `---\nmode: ${mode}\napp: ${app}\n---\n~~~lab\n${steps.join('\n')}\n~~~\n`)
-  const { code, out, err } = await runBuilt(['run', 'lab.md', '--json', 'result.json'], '', dir)
+  const { code, out, err } = await runBuilt(['run', 'lab.md', '--json', 'result.json', '--with-logs'], '', dir)
   expect(code, err).not.toBe(2)
   const [suite] = JSON.parse(readFileSync(join(dir, 'result.json'), 'utf8')).suites
   const linesOf = (file) => readFileSync(resolve(dir, file), 'utf8').trim().split('\n')
@@ -98,7 +98,7 @@ describe.runIf(process.platform === 'linux').concurrent('an application', () => 
 describe.runIf(process.platform === 'linux').concurrent('an application with several commands', () => {
   it('fails by the crash of its worker, and labels the lines of its log', async () => {
     const { code, out, suite, linesOf } = await runLab({ start: NAMED }, [WRITE, ...CRASH_WORKER])
-    const incidents = [{ kind: 'death', explained: null, text: expect.stringMatching(/"worker".*"Error: no job".*worker\.mjs/s) }]
+    const incidents = [{ kind: 'death', explained: null, text: expect.stringMatching(/"worker".*‹Error: no job›.*worker\.mjs/s) }]
     expect([code, suite.crashes, suite.incidents], out).toMatchObject([1, 1, incidents])
     expect(linesOf(join(suite.folder, 'nodes/a1.log'))).toEqual(expect.arrayContaining(['worker | working', 'worker | Error: no job']))
   })

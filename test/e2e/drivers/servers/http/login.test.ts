@@ -187,7 +187,7 @@ it.each([
   [
     'a wrong password that is answered with 200',
     [FORM, { ...SIGN_IN, body: 'password=no&csrf={csrf}', keep: { project: '/wrong/' } }],
-    ' password)',
+    '(‹wrong password›)',
   ],
   ['a path without its value', [FORM, SIGN_IN], '{project}'],
 ])('ends the start after %s, and quotes it', async (_, login, quoted) => {

@@ -36,7 +36,7 @@ describe('a read', () => {
 
   it('names a request that has no route, and is not repeated', async () => {
     const outcome = await read('GET /ticket', (_, response) => void response.writeHead(404).end())
-    expect(outcome).toMatchObject({ code: 'unusable', why: expect.stringContaining('GET /ticket with 404') })
+    expect(outcome).toMatchObject({ code: 'unusable', why: expect.stringContaining('GET ‹/ticket› with 404') })
   })
 
   it.each([

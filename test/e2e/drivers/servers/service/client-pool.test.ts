@@ -45,9 +45,9 @@ describe('the client program', () => {
   })
 
   it.each([
-    ['put', 'crash', 'info', /ended with exit code 3: Error: 0+ boom/],
+    ['put', 'crash', 'info', /ended with exit code 3: ‹Error: 0+ boom/],
     ['get', 'crash', 'fail', /ended with exit code 3/],
-    ['put', 'chatty', 'info', /printed "connected", which is not a JSON object/],
+    ['put', 'chatty', 'info', /printed ‹connected›, which is not a JSON object/],
     ['put', 'endless', 'info', /more than 1 MiB/],
   ])('is replaced after %s %s, which ends as %s', async (f, key, outcome, why) => {
     const before = await programPid()
