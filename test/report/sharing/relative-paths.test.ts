@@ -7,6 +7,6 @@ test.each([
   ['/srv/shop', '/home/alice/labs/lab.md', '~/labs/lab.md'],
 ])('from %s, the path %s does not name the user', (cwd, path, shown) => {
   vi.stubEnv('HOME', '/home/alice')
-  vi.spyOn(process, 'cwd').mockReturnValue(cwd)
+  using _cwd = vi.spyOn(process, 'cwd').mockReturnValue(cwd)
   expect(pathShortener([path])(`see ${path}`)).toBe(`see ${shown}`)
 })
