@@ -59,6 +59,10 @@ export function keysInGap({ loads, keys }: HistoryGap): readonly string[] {
   return [...keys, ...loads.flatMap((load) => numberedKeys(load.firstKey, Math.min(load.keys, MAX_LOAD_KEYS)))]
 }
 
+export function namesAllKeys({ mayBeAnything, loads }: HistoryGap): boolean {
+  return !mayBeAnything && loads.every(({ keys }) => keys <= MAX_LOAD_KEYS)
+}
+
 function readTail(folder: string, historyBytes: number, wasCut: boolean): readonly UnwrittenWrites[] {
   const anything: readonly UnwrittenWrites[] = [{ kind: 'anything' }]
   const hasResult = existsSync(join(folder, 'result.json'))

@@ -14,7 +14,7 @@ import { readInRounds } from '../expect/checks/final-read-rounds.ts'
 import { clusterPortOf } from '../run/cluster-inspector.ts'
 import type { RunPort } from '../run/run-interface.ts'
 import { earlierHistoryPath } from './data-copy.ts'
-import { ANY_GAP, type HistoryGap, keysInGap, mayExplain, restoreHistoryEnd } from './history-end.ts'
+import { ANY_GAP, type HistoryGap, keysInGap, mayExplain, namesAllKeys, restoreHistoryEnd } from './history-end.ts'
 import { checkEarlierWrites } from './lost-write-check.ts'
 import type { RecordedRun } from './recorded-run-loader.ts'
 import { recordedWrites } from './recorded-writes.ts'
@@ -42,8 +42,11 @@ async function cleanUpEarlierRun(run: RunPort): Promise<void> {
 /** One deadline for all reads, so that an unavailable store does not keep the user from the prompt. */
 const INITIAL_READS_TIMEOUT_MS = 10_000
 
-/** Reads the store's keys to start the new history. Rejects if the earlier history is unreadable or a client gets no socket. */
-export async function resumeRun(run: RunPort, { name, folder }: RecordedRun): Promise<void> {
+/**
+ * Reads the store's keys to start the new history. Returns those keys if the store may have others, or else null. Rejects if the earlier
+ * history is unreadable or a client gets no socket.
+ */
+export async function resumeRun(run: RunPort, { name, folder }: RecordedRun): Promise<ReadonlySet<string> | null> {
   const file = earlierHistoryPath(run.folder.path)
   // Without `get` or `push` a mode has no keys or queues, even if an operation of its own is called `append`.
   const hasHistory = existsSync(file) && run.mode.operations.some((f) => f === 'get' || f === 'push')
@@ -69,11 +72,12 @@ export async function resumeRun(run: RunPort, { name, folder }: RecordedRun): Pr
   const unread = new Set([...keys].filter((key) => !found.has(key)))
   run.history.recorder.seedEarlierWrites(await buildInitialWrites(file, { found, unread, queues, locks, gap }))
   run.events.emit('note', `resumed from ${name}: ${summary(run, found, unread.size)}`)
-  if (!hasHistory) return
+  if (!hasHistory) return null
   const reads = new Map([...found].filter(([key]) => recorded.has(key)))
   reportLostWrites(run, file, reads, gap, endNs).catch((error: unknown) => {
     run.events.emit('note', `cannot verify the acknowledged writes of the earlier run: ${messageOf(error)}`)
   })
+  return namesAllKeys(gap) ? null : keys
 }
 
 function summary({ cluster, mode }: RunPort, found: ReadonlyMap<string, OperationResult>, unread: number): string {

@@ -140,6 +140,8 @@ export class Run implements RunPort {
   chaosStarts = 0
   /** The further time that the checks of liveness give a user's protocol after a fault with `hold=`. */
   backOffMs = 0
+  /** The keys that a resumed run read at its start, if the store may have had others. */
+  knownInitialKeys: ReadonlySet<string> | null = null
   readonly timeline: RunTimeline
   /** Settings that `set` changed, newest last. */
   readonly changed: SettingChange[] = []
@@ -403,7 +405,7 @@ export class Run implements RunPort {
     if (goesOnFrom === undefined) return
     this.#closers.push(() => rmSync(earlierHistoryPath(this.folder.path), { force: true }))
     try {
-      await resumeRun(this, goesOnFrom)
+      this.knownInitialKeys = await resumeRun(this, goesOnFrom)
     } catch (error) {
       this.#fail(error instanceof Error ? error : new Error(String(error)))
     }

@@ -1,7 +1,7 @@
 /** Tests that `--resume` accuses nobody of what a killed lab did not record, and still finds a real loss. */
 import { execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { appendFileSync, cpSync, readFileSync, realpathSync, rmSync, statSync } from 'node:fs'
+import { appendFileSync, cpSync, readFileSync, realpathSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { describe, expect, it, onTestFinished } from 'vitest'
@@ -131,6 +131,30 @@ it('leaves the loss unknown if a killed run has no list of its last writes, as i
   const notes = await notesOfResume(dir)
   expect(notes).toMatch(UNKNOWN)
   expect(notes).not.toMatch(LOSS)
+})
+
+describe('after a killed run that has no list of its last writes, in a mode that lists no keys', () => {
+  async function checkAfterResume(lines: readonly string[]) {
+    const dir = freshFolder()
+    const session = await startSession(dir, ['--mode', 'primary'])
+    const recorded = readFileSync(session.history)
+    await session.type('put c 1')
+    await session.kill()
+    writeFileSync(session.history, recorded)
+    rmSync(join(session.history, '../history-tail.jsonl'))
+    const input = ['expect healthy within 30s', ...lines, 'check linearizable', ''].join('\n')
+    return runBuilt(['--resume', 'latest'], input, dir)
+  }
+
+  it('an unrecorded value leaves the check unknown', async () => {
+    const { out } = await checkAfterResume(['get c'])
+    expect(out).toContain('linearizable: unknown')
+  })
+
+  it('a stale read of a new key is still a violation', async () => {
+    const { out } = await checkAfterResume(['set reads=any', 'partition n3 | rest', 'put d 1 timeout=30s', 'get d via=n3'])
+    expect(out).toContain('linearizable: invalid')
+  })
 })
 
 // A limit on the size of the lab's files makes its writes fail as on a full disk, while its server can still write.

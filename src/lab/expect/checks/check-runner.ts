@@ -22,6 +22,7 @@ import { finalChecksOf, INVARIANTS_CHECK, liveChecksOf, WORKLOAD_CHECK } from '.
 import { isOwnOperation } from '../../../protocol/mode-commands.ts'
 import type { ModeStore } from '../../../protocol/mode-specific-store.ts'
 import { whyNothingToJudge } from '../../language/check-applicability.ts'
+import { withUnknownInitialValues } from '../../resume/unknown-initial-values.ts'
 import type { Run } from '../../run/run.ts'
 import { UsageError } from '../../usage-error.ts'
 import { oldestOpenNs } from '../history-queries.ts'
@@ -238,7 +239,10 @@ async function judgeHistory(run: Run, checker: CheckSpec): Promise<TimedVerdict>
   const acknowledged = hasAcknowledgedOperation(history)
   const scene = checker.wantsScene === true ? { scene: await checkerSceneOf(run, atNs) } : {}
   const judged = acknowledged
-    ? await checkInThread({ path: run.history.path, checker: name, limits: CHECK_LIMITS, ...scene })
+    ? withUnknownInitialValues(
+        await checkInThread({ path: run.history.path, checker: name, limits: CHECK_LIMITS, ...scene }),
+        run.knownInitialKeys,
+      )
     : emptyHistoryVerdict(name)
   if (checker.wantsReads === undefined || checker.of === TRANSACTIONS) return { atNs, verdict: judged }
   const store = modeStore ?? (checker.of === 'queues' ? QUEUES : KEYS)
