@@ -11,6 +11,7 @@ import { UsageError } from '../../lab/usage-error.ts'
 import { exitWithWarnings } from '../../report/exit-codes.ts'
 import { NO_VERDICT_WHEN_STRICT, warningLine } from '../../report/formats/scope-phrases.ts'
 import { findHistory } from '../../report/history-lookup.ts'
+import { pathShortener } from '../../report/sharing/relative-paths.ts'
 import { exit } from '../../util/exit-code-table.ts'
 import { writeFileAtomically } from '../../util/io/atomic-write.ts'
 import { isFolder } from '../../util/io/make-folder.ts'
@@ -59,7 +60,8 @@ export async function checkCommand(
   if (report !== undefined) {
     const { renderHistoryPage } = await import('../../report/page/history-page.ts')
     const notes = [...(verdict.notes ?? []), ...warnings.map(warningLine)]
-    writeFileAtomically(report, renderHistoryPage(history === '-' ? 'standard input' : history, model, { ...verdict, notes }))
+    const name = history === '-' ? 'standard input' : pathShortener([history])(history)
+    writeFileAtomically(report, renderHistoryPage(name, model, { ...verdict, notes }))
     printLine(context.stderr, `wrote ${report}`)
   }
   return code

@@ -138,6 +138,13 @@ describe.runIf(process.platform === 'linux')('the files for sharing', { timeout:
     expect(readFileSync(join(dir, suiteOf('loses').folder, 'nodes/a1.log'), 'utf8')).toContain(words.stdout)
   })
 
+  test('name a checked history by its relative path', async () => {
+    const dir = realpathSync(freshFolder())
+    cpSync(join(ROOT, 'examples/history.jsonl'), join(dir, 'history.jsonl'))
+    await runBuilt(['check', join(dir, 'history.jsonl'), '--model', 'register', '--report', 'page.html'], '', dir)
+    expect(findings([join(dir, 'page.html')], { project: dir })).toEqual([])
+  })
+
   test('get the logs with --with-logs, but no variable', async () => {
     const dir = project({ loses: LOSES, differs: LABS['exec-differs'] })
     await runBuilt(['run', '.', '--jobs', '2', '--report', 'report', '--with-logs'], '', dir, env)
