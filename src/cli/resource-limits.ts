@@ -3,12 +3,12 @@ import { EnvironmentFailure } from '../util/io/environment-errors.ts'
 import { readProc } from '../util/io/procfs.ts'
 
 /**
- * The least that a lab of three nodes and its checks need, measured with Node 20. With fewer files, some step of the lab fails at random.
+ * The least that a lab of three nodes and its checks need, measured with Node 26. With fewer files, some step of the lab fails at random.
  * With less address space, V8 aborts the process when a thread starts, which no handler can catch.
  */
 const MINIMUMS = [
-  { row: 'Max open files', flag: '-n', what: 'open files', unit: 1, least: 48, advised: '1024' },
-  { row: 'Max address space', flag: '-v', what: 'kB of virtual memory', unit: 1024, least: 2_200_000, advised: 'unlimited' },
+  { row: 'Max open files', flag: '-n', what: 'open files', unit: 1, least: 64, advised: '1024' },
+  { row: 'Max address space', flag: '-v', what: 'kB of virtual memory', unit: 1024, least: 3_600_000, advised: 'unlimited' },
 ] as const
 
 /** Throws EnvironmentFailure. */

@@ -2,7 +2,7 @@
 import { setFlagsFromString } from 'node:v8'
 
 /**
- * Keeps the semi-spaces at their current size, which is 1 MB after loading (2 MB on Node 24). Call it once the program is loaded, because
+ * Keeps the semi-spaces at their current size, which is 1 or 2 MB after loading. Call it once the program is loaded, because
  * V8 rejects every code cache while a flag differs from its default. For that reason `--max-semi-space-size=1` on the command line would
  * add 11 ms to each node's start.
  */

@@ -1,7 +1,7 @@
 /** V8's settings for running many seeds, or labs on a simulated computer. They change only speed and memory. */
 import { setFlagsFromString } from 'node:v8'
 
-/** The heap limits of a seed worker. A young generation twice as large as Node 20's means fewer garbage collections. */
+/** The heap limits of a seed worker. A large young generation means fewer garbage collections. */
 export const SEED_WORKER_HEAP = { maxYoungGenerationSizeMb: 96 }
 
 /**
