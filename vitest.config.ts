@@ -3,8 +3,8 @@ import { defineConfig } from 'vitest/config'
 import { constantExports } from './test/constant-exports.ts'
 import { embeddedScripts } from './test/embedded-scripts.ts'
 import { HANG_MS } from './test/hang-limit.ts'
+import { LongestFirst } from './test/harness/longest-first.mjs'
 import { relativeImports } from './test/relative-imports.ts'
-import { LongestFirst } from './test/runner/longest-first.mjs'
 
 const MINUTE_MS = 60_000
 const MOCKED = 'test/**/*.mocked.test.ts'

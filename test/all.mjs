@@ -2,13 +2,13 @@
 import { randomInt } from 'node:crypto'
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { parseArgs } from 'node:util'
-import { affectedLabs, affectedTests } from './runner/affected.mjs'
-import { recordDurations } from './runner/durations.mjs'
-import { baseCommit, changedPaths } from './runner/git.mjs'
-import { deepPaths, parseSlice, pathsOfSlice, rotatingSlice, SLICE_COUNT } from './runner/slices.mjs'
-import { labs, step, steps, vitest } from './runner/steps.mjs'
-import { summaryLines } from './runner/summary.mjs'
-import { kindOf, SMOKE_FOLDER, testFiles } from './runner/tiers.mjs'
+import { affectedLabs, affectedTests } from './harness/affected.mjs'
+import { recordDurations } from './harness/durations.mjs'
+import { baseCommit, changedPaths } from './harness/git.mjs'
+import { deepPaths, parseSlice, pathsOfSlice, rotatingSlice, SLICE_COUNT } from './harness/slices.mjs'
+import { labs, step, steps, vitest } from './harness/steps.mjs'
+import { summaryLines } from './harness/summary.mjs'
+import { kindOf, SMOKE_FOLDER, testFiles } from './harness/tiers.mjs'
 
 const QUICK_PARTS = ['types', 'lint', 'unit', 'e2e']
 const QUICK = { SPLITBRAIN_QUICK: '1' }
@@ -147,7 +147,7 @@ if (unknown !== undefined) refuse(`unknown part "${unknown}". The parts are ${kn
 const byDefault = flags.full || flags.ci || flags.changed || isSliceOnly ? known : QUICK_PARTS
 const chosen = named.length === 0 ? byDefault : named
 
-await step('build', [process.execPath, 'test/runner/build.mjs'], { again: 'npm run build' })
+await step('build', [process.execPath, 'test/harness/build.mjs'], { again: 'npm run build' })
 const skipped = []
 for (const name of chosen) {
   // After a failed build, every test would meet an old one. CI also ends after `npm test`, if that has failed.

@@ -20,18 +20,35 @@ const LAYERS: readonly (readonly string[])[] = [
   ['browser-lab'],
   ['simulated-lab'],
   ['tui'],
+  ['scaffolding'],
+  ['marking'],
   ['course', 'debugger'],
-  ['lab', 'explore'],
+  ['chaos', 'maelstrom'],
+  ['runner'],
+  ['lab'],
+  ['lab/results', 'lab/nemesis'],
+  ['lab/commands'],
+  ['lab/why', 'lab/exercised'],
+  ['lab/expect'],
+  ['lab/application'],
+  ['lab/checks'],
+  ['lab/context'],
+  ['lab/session'],
+  ['lab/run'],
+  ['lab/attach'],
+  ['language', 'explore'],
   ['drivers', 'user-protocol/process-main'],
   ['modes'],
-  ['modes/*/sim', 'modes/*/process-main', 'user-protocol/sim'],
+  ['modes/*/sim', 'modes/*/process-main', 'protocol-sim'],
   ['sim', 'cluster', 'report'],
   ['workload', 'checkers', 'events'],
   ['history', 'network'],
   ['runtime'],
+  ['loader'],
   ['user-protocol'],
   ['modes/*'],
   ['models', 'earlier-wording'],
+  ['application', 'secrets'],
   ['protocol', 'simulated-host'],
   ['util'],
   ['package', 'api-types'],
@@ -41,9 +58,9 @@ const TABLE = 'modes/mode-table.ts'
 const BUILT_ON_RAFT = ['sharded', 'shared']
 /** The folders of modes/ that build on `servers`, the common part of the modes with real servers. */
 const SERVER_MODES = ['etcd', 'redis', 'postgres', 'service']
-const MODE_AGNOSTIC = /^(?:sim|checkers|history|lab|workload|runtime)\//
+const MODE_AGNOSTIC = /^(?:sim|checkers|history|lab|language|runner|chaos|workload|runtime)\//
 const PURE =
-  /^(?:util\/(?!io\/)|protocol\/|simulated-host\/(?!clocks)|models\/|earlier-wording\/|modes\/(?!jobs\/task-runner\/|\w+\/process-main\.ts)|user-protocol\/(?!loader\/|process-main\.ts)|runtime\/node\/|lab\/language\/)/
+  /^(?:util\/(?!io\/)|protocol\/|simulated-host\/(?!clocks)|models\/|earlier-wording\/|modes\/(?!jobs\/task-runner\/|\w+\/process-main\.ts)|user-protocol\/(?!process-main\.ts)|runtime\/node\/|language\/|application\/|secrets\/(?!program-output))/
 const IMPURE = /\bMath\s*(?:\.|\?\.|\[\s*['"])\s*random\b|\{[^}]*\brandom\b[^}]*\}\s*=\s*Math\b|\b(?:Date|performance)\.now\(|'node:/
 
 const sources: Sources = Object.fromEntries(
@@ -64,7 +81,7 @@ function importsOf(all: Sources): Import[] {
 }
 
 function moduleOf(file: string): string {
-  const named = /^user-protocol\/(?:sim(?=\/)|process-main)/.exec(file)?.[0]
+  const named = /^(?:user-protocol\/process-main|lab\/[\w-]+(?=\/))/.exec(file)?.[0]
   if (named !== undefined) return named
   const part = /^modes\/\w+\/(sim(?=\/)|process-main)/.exec(file)?.[1]
   if (part !== undefined) return `modes/*/${part}`
@@ -111,7 +128,7 @@ function importsIntoModes(all: Sources): string[] {
       if (from.startsWith('drivers/servers/')) return ![from.split('/')[2], 'servers', 'shared'].includes(imported)
       if (imported === 'servers') return !SERVER_MODES.includes(importer ?? '')
       // Maelstrom mode's driver, checkers and test command lie outside modes/, each in a folder named after the mode.
-      if (importer === undefined) return !(imported === 'maelstrom' && from.split('/')[1] === imported)
+      if (importer === undefined) return !(imported === 'maelstrom' && from.split('/').includes(imported))
       return imported !== 'shared' && !(imported === 'raft' && BUILT_ON_RAFT.includes(importer))
     })
     .map(format)
@@ -155,8 +172,9 @@ function importsOutOfLanguage(all: Sources): string[] {
   return importsOf(all)
     .filter(
       ({ from, to }) =>
-        from.startsWith('lab/language/') &&
-        !/^(?:(?:lab\/language|earlier-wording|modes|models|protocol|util)\/|lab\/answer-types\.ts$)/.test(to),
+        from.startsWith('language/') &&
+        !/^(?:language|earlier-wording|modes|models|application|protocol|util)\//.test(to) &&
+        from !== 'language/answer-types.ts',
     )
     .map(format)
 }
@@ -228,7 +246,7 @@ describe('the rules detect', () => {
   )
 
   it("impure code in the interpreter of a user's protocol, but not in its loader", () => {
-    expect(impureFiles({ 'user-protocol/a.ts': 'Date.now()', 'user-protocol/loader/a.ts': 'Date.now()' })).toEqual(['user-protocol/a.ts'])
+    expect(impureFiles({ 'user-protocol/a.ts': 'Date.now()', 'loader/a.ts': 'Date.now()' })).toEqual(['user-protocol/a.ts'])
   })
 
   it.each([
@@ -250,7 +268,7 @@ describe('the rules detect', () => {
     expect(importsOfBench({ 'cli/a.ts': "import '../bench/a.ts'" })).toHaveLength(1)
   })
 
-  it('an import of lab/run from lab/language', () => {
-    expect(importsOutOfLanguage({ 'lab/language/a.ts': "import '../run/run.ts'" })).toHaveLength(1)
+  it('an import of lab/run from language', () => {
+    expect(importsOutOfLanguage({ 'language/a.ts': "import '../run/run.ts'" })).toHaveLength(1)
   })
 })

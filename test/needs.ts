@@ -4,7 +4,7 @@ import { createRequire } from 'node:module'
 import { delimiter, join } from 'node:path'
 import { describe, it, type TestContext, TestRunner } from 'vitest'
 import { findChromium } from '../src/bench/page/chromium.ts'
-import { condaFolderOf, describeMissing, type INSTALL, isRequired } from './runner/programs.mjs'
+import { condaFolderOf, describeMissing, type INSTALL, isRequired } from './harness/programs.mjs'
 
 export type Program = keyof typeof INSTALL
 

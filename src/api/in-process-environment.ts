@@ -1,6 +1,6 @@
 /** Implements `lab.env()`: makes an application in the test's own process a client of the lab, and returns its variables. */
 import type { Lab } from '../lab/lab.ts'
-import { UsageError } from '../lab/usage-error.ts'
+import { UsageError } from '../util/usage-error.ts'
 
 export async function inProcessEnvironment({ run, stopped }: Lab, client: string): Promise<Readonly<Record<string, string>>> {
   const { driver, mode } = run

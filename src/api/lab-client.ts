@@ -1,6 +1,6 @@
 /** Implements `LabClient` of the TypeScript API. Each method builds the command that a user would type, so both share one code path. */
 import type * as Api from '../api-types.ts'
-import { quoteIfNeeded } from '../lab/language/parser/tokenizer.ts'
+import { quoteIfNeeded } from '../language/parser/tokenizer.ts'
 import { quote } from '../util/quoted-text.ts'
 import { checkOperands, checkOptionValues } from './argument-checks.ts'
 import type { LabThread } from './lab-thread.ts'

@@ -1,7 +1,7 @@
 /** Opens a lab of the TypeScript API on real processes or on a simulated computer, and gives both the same interface. */
 import { bundledCourse } from '../course/bundled-course.ts'
 import type { Lab } from '../lab/lab.ts'
-import { openLabFor } from '../lab/open-lab.ts'
+import { openLabFor } from '../runner/open-lab.ts'
 import type { CallerPing } from '../simulated-lab/lock-step.ts'
 import type { HostedLab } from '../simulated-lab/open-simulated.ts'
 import type { ThreadOpenOptions } from './lab-thread-messages.ts'
@@ -14,8 +14,8 @@ export async function openHostedLab({ timing, ...request }: Omit<ThreadOpenOptio
 function onRealProcesses(lab: Lab): HostedLab {
   return {
     lab,
-    takeBaseline: async () => (await import('../lab/expect/checks/recovery/baseline.ts')).takeBaseline(lab.run, 'reads', lab.stopped),
-    findViolations: async (modeChecks) => (await import('../lab/suites/program-checks.ts')).violationsUnknownToProgram(lab, modeChecks),
+    takeBaseline: async () => (await import('../lab/checks/recovery/baseline.ts')).takeBaseline(lab.run, 'reads', lab.stopped),
+    findViolations: async (modeChecks) => (await import('../runner/program-checks.ts')).violationsUnknownToProgram(lab, modeChecks),
     run: (work) => work(),
     waitForCaller: () => {},
     simulation: () => null,

@@ -1,7 +1,7 @@
 /** Collects, in the lab thread, what keeps a lab of the TypeScript API from passing. */
-import type { Answer } from '../lab/answer-types.ts'
-import { innermostCommand, isClientCommand } from '../lab/language/command-classification.ts'
-import { givesVerdict, hasEffect } from '../lab/language/command-effect.ts'
+import type { Answer } from '../language/answer-types.ts'
+import { innermostCommand, isClientCommand } from '../language/command-classification.ts'
+import { givesVerdict, hasEffect } from '../language/command-effect.ts'
 import type { HostedLab } from '../simulated-lab/open-simulated.ts'
 import type { FailureReport, LabEnding } from './lab-thread-messages.ts'
 

@@ -1,5 +1,5 @@
 /** The `splitbrain bench` command: runs a benchmark and prints its measurements, without any pass/fail threshold. */
-import { UsageError } from '../lab/usage-error.ts'
+import { UsageError } from '../util/usage-error.ts'
 import { benchChaos, MAIN_MODES, OTHER_MODES } from './chaos-power.ts'
 import { benchDynamo } from './dynamo-throughput.ts'
 import { benchExplore } from './explore/search-speed.ts'

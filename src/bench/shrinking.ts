@@ -4,10 +4,10 @@
  */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { protocolTemplate } from '../course/scaffolding/protocol-template.ts'
 import { explore, programToExplore } from '../explore/explore.ts'
 import { loadSimulatedMode } from '../modes/load-simulation.ts'
 import { packagePath } from '../package.ts'
+import { protocolTemplate } from '../scaffolding/protocol-template.ts'
 import { describeSchedule } from '../sim/schedule/saved-schedule.ts'
 import { ScheduleRun } from '../sim/schedule/schedule-run.ts'
 import { DEFAULT_LIMIT_MS, shrinkSeedToSchedule } from '../sim/shrinking/schedule-shrinker.ts'

@@ -1,7 +1,8 @@
 /** Measures how fast virtual time passes on the simulated computer, and whether its memory grows when a lab is repeated. */
-import { type RunLabsRequest, runLabs } from '../lab/suites/run-labs.ts'
+
 import { exitOfSuite } from '../report/exit-codes.ts'
 import type { RunEvent } from '../report/result.ts'
+import { type RunLabsRequest, runLabs } from '../runner/run-labs.ts'
 import { openSimulatedLab } from '../simulated-lab/open-simulated.ts'
 import { runSimulatedLab } from '../simulated-lab/thread-pool.ts'
 import { residentBytes } from '../util/io/procfs.ts'

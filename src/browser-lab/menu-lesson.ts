@@ -1,6 +1,6 @@
 /** A lesson as the page lists it, and the one to continue. */
 import { suggestedOrder } from '../course/lessons/paths.ts'
-import type { TermNames } from '../lab/language/glossary-entry.ts'
+import type { TermNames } from '../language/glossary-entry.ts'
 
 export interface MenuLesson {
   readonly name: string

@@ -2,11 +2,11 @@
 
 import { isUtf8 } from 'node:buffer'
 import type { Readable } from 'node:stream'
-import { UsageError } from '../lab/usage-error.ts'
 import { FileTooLarge } from '../util/io/bounded-read.ts'
 import { LineSplitter } from '../util/io/line-splitter.ts'
 import { ChunkDecoder, detectFormat, requireTextFormat, SAVE_AS_UTF8, TextDecodingError } from '../util/io/text-decoding.ts'
 import { fromWindows1252 } from '../util/io/windows-1252.ts'
+import { UsageError } from '../util/usage-error.ts'
 
 /** Limit on one input line, far above any valid command, whose value is at most 64 kB. */
 const MAX_LINE_BYTES = 1_000_000

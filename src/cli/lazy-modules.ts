@@ -1,15 +1,15 @@
 /** The slow or lasting work behind the CLI's commands. It is loaded on demand for a fast start, and tests substitute fakes for it. */
 
-import type { markLabs, PageServices } from '../course/marking/mark-labs.ts'
-import type { SubmissionRunner } from '../course/marking/runs/run-in-one-mode.ts'
-import type { Course } from '../lab/injected-services.ts'
-import type { LabRequest } from '../lab/open-lab.ts'
-import type { loadLabs } from '../lab/suites/lab-loader.ts'
-import type { SimulatedLabRunner } from '../lab/suites/lab-task.ts'
-import type { runLabs } from '../lab/suites/run-labs.ts'
+import type { Course } from '../lab/run/injected-services.ts'
+import type { markLabs, PageServices } from '../marking/mark-labs.ts'
+import type { SubmissionRunner } from '../marking/runs/run-in-one-mode.ts'
 import { isMachineMode } from '../protocol/machine-mode.ts'
 import type { Mode } from '../protocol/mode.ts'
 import type { SharingOptions } from '../report/sharing/shared-view.ts'
+import type { loadLabs } from '../runner/lab-loader.ts'
+import type { SimulatedLabRunner } from '../runner/lab-task.ts'
+import type { LabRequest } from '../runner/open-lab.ts'
+import type { runLabs } from '../runner/run-labs.ts'
 import type { SimCommandArgs } from '../sim/cli/sim-command.ts'
 import type { LabPort } from '../tui/session/lab-interface.ts'
 
@@ -54,12 +54,12 @@ async function loadPageServices(): Promise<PageServices> {
 export const lazyModules: CliModules = {
   openLab: async (request, mode) => {
     if (isMachineMode(mode)) await (await import('../lab/run/early-start.ts')).prepareMachineRun()
-    return (await import('../lab/open-lab.ts')).openLabFor({ ...request, course: await loadCourse() })
+    return (await import('../runner/open-lab.ts')).openLabFor({ ...request, course: await loadCourse() })
   },
   runLabs: async (request, report, signal) =>
-    (await import('../lab/suites/run-labs.ts')).runLabs({ ...request, course: await loadCourse(), runSimulated }, report, signal),
+    (await import('../runner/run-labs.ts')).runLabs({ ...request, course: await loadCourse(), runSimulated }, report, signal),
   listLabs: async (request) => {
-    const { listTests, loadTests, scheduleTitle } = await import('../lab/suites/test-loader.ts')
+    const { listTests, loadTests, scheduleTitle } = await import('../runner/test-loader.ts')
     const { labs, schedules } = await (request.isListing === true ? listTests(request) : loadTests(request))
     return [
       ...labs.map(({ file, lab }) => ({ file, title: lab.title, modes: lab.runs.map((run) => run.configuration?.name ?? run.mode) })),
@@ -71,14 +71,11 @@ export const lazyModules: CliModules = {
   markLabs: async (request, ...rest) => {
     const { findChallengeKey, findExercise } = await import('../course/exercise-lookup.ts')
     const challenges = findChallengeKey(request.key)
-    if (challenges !== null) return (await import('../course/marking/nodes/mark-nodes.ts')).markNodes(challenges, request, ...rest)
+    if (challenges !== null) return (await import('../marking/nodes/mark-nodes.ts')).markNodes(challenges, request, ...rest)
     const exercise = findExercise(request.key)
     if (exercise === null)
-      return (await import('../course/marking/mark-labs.ts')).markLabs(
-        { ...request, runSimulated: markSimulated, loadPageServices },
-        ...rest,
-      )
-    return (await import('../course/marking/programs/mark-programs.ts')).markPrograms(exercise, request, ...rest)
+      return (await import('../marking/mark-labs.ts')).markLabs({ ...request, runSimulated: markSimulated, loadPageServices }, ...rest)
+    return (await import('../marking/programs/mark-programs.ts')).markPrograms(exercise, request, ...rest)
   },
   simulate: async (args) => (await import('../sim/cli/sim-command.ts')).runSimCommand(args),
   bench: async (names, print) => (await import('../bench/bench-command.ts')).runBench(names, print),

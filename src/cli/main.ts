@@ -2,20 +2,20 @@
 
 import { resolve } from 'node:path'
 import { type Command, CommanderError } from 'commander'
+import { NEEDS_REAL_SERVERS } from '../application/app-spec.ts'
 import { isSchedulePath } from '../events/saved-steps.ts'
-import { UsageError } from '../lab/usage-error.ts'
 import { DEFAULT_MODE } from '../modes/default-mode.ts'
 import { modeWithSynonym, namesMode } from '../modes/mode-table.ts'
 import { packagePath } from '../package.ts'
-import { NEEDS_REAL_SERVERS } from '../protocol/application/app-spec.ts'
-import { maskedError } from '../protocol/application/credentials.ts'
 import { compareIds, isNode } from '../protocol/endpoint-ids.ts'
 import { exitOfError } from '../report/exit-codes.ts'
+import { maskedError } from '../secrets/credentials.ts'
 import { messageOf } from '../util/error-message.ts'
 import { exit } from '../util/exit-code-table.ts'
 import { commandHint, shellQuote } from '../util/io/command-hint.ts'
 import { EnvironmentFailure } from '../util/io/environment-errors.ts'
 import { guardOutputs, OutputRefused } from '../util/io/output-guard.ts'
+import { UsageError } from '../util/usage-error.ts'
 import type { LabStart } from './commands/interactive-lab.ts'
 import { type CliContext, printLine, withWorkflowGuard } from './context.ts'
 import { normaliseDashes } from './flags/dash-normalisation.ts'
@@ -199,7 +199,7 @@ async function subcommandStartOf(name: string, argv: readonly string[]): Promise
 async function labStartOf(argv: readonly string[]): Promise<LabStart> {
   const [name, run] = [flagValue('--mode', argv), flagValue('--resume', argv)]
   if (!run) return { mode: await modeFromFlag(name ?? DEFAULT_MODE) }
-  const { loadRecordedRun, modeToResume } = await import('../lab/resume/recorded-run-loader.ts')
+  const { loadRecordedRun, modeToResume } = await import('../lab/run/resume/recorded-run-loader.ts')
   const recorded = await loadRecordedRun(resolve(flagValue('--folder', argv) ?? '.'), run)
   const resumedNodes = [...recorded.members].flatMap(([id, { left }]) => (left || !isNode(id) ? [] : [id])).sort(compareIds)
   return { mode: await modeFromFlag(name ?? modeToResume(recorded)), resumedNodes }

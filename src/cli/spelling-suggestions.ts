@@ -1,5 +1,5 @@
 /** "Did you mean" suggestions for mistyped commands, modes and models. */
-import { nearestWord } from '../lab/language/spelling-suggestions.ts'
+import { nearestWord } from '../language/spelling-suggestions.ts'
 
 export function suggestWord(word: string, words: readonly string[]): string | null {
   // Try anagrams first: swapped letters are the most common typo, but count as two edits in Levenshtein distance.

@@ -1,8 +1,8 @@
 /** Finds a programming exercise: a folder with `rules.ts`, a list of Maelstrom challenges, or the name of one in the package. */
 import { existsSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
-import { listSubfolders, pathKindOf } from '../lab/suites/markdown-files.ts'
 import { packagePath } from '../package.ts'
+import { listSubfolders, pathKindOf } from '../runner/markdown-files.ts'
 
 export const RULES = 'rules.ts'
 /** Exports further `stages`, which are all hidden. The handout leaves this file out. */

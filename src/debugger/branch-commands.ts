@@ -1,5 +1,5 @@
 /** The commands that list, continue, shrink and save branches. */
-import { UsageError } from '../lab/usage-error.ts'
+
 import { saveSchedule } from '../sim/schedule/saved-schedule.ts'
 import type { Schedule } from '../sim/schedule/schedule.ts'
 import { shrinkSchedule } from '../sim/shrinking/schedule-shrinker.ts'
@@ -7,6 +7,7 @@ import { commandHint, shellQuote } from '../util/io/command-hint.ts'
 import { refusalOf } from '../util/io/output-guard.ts'
 import { outputKinds } from '../util/io/output-kinds.ts'
 import { plural } from '../util/plural.ts'
+import { UsageError } from '../util/usage-error.ts'
 import { Branch } from './branch.ts'
 import { type Answer, type CommandScope, type DebugCommand, numberOf, takesNothing } from './command-types.ts'
 

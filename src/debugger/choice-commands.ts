@@ -1,7 +1,8 @@
 /** The commands that choose the next step. */
-import { UsageError } from '../lab/usage-error.ts'
+
 import { isNode } from '../protocol/endpoint-ids.ts'
 import { type Choice, nameOf } from '../sim/schedule/schedule.ts'
+import { UsageError } from '../util/usage-error.ts'
 import type { ProcessView } from './branch.ts'
 import { type Answer, type CommandScope, type DebugCommand, numberOf, wordsOf } from './command-types.ts'
 import type { Moment, NumberedMessage } from './moment.ts'

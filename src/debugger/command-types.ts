@@ -1,5 +1,5 @@
 /** What a command of the debugger gets and returns. */
-import { UsageError } from '../lab/usage-error.ts'
+import { UsageError } from '../util/usage-error.ts'
 import type { DebugSession } from './session.ts'
 
 export interface CommandScope {

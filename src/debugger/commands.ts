@@ -1,8 +1,8 @@
 /** The debugger's command language: runs a line, completes one, and lists the commands. */
 import { hang } from '../events/step-text.ts'
-import { hasCommand } from '../lab/language/commands/command-table.ts'
-import { nearestWord } from '../lab/language/spelling-suggestions.ts'
-import { UsageError } from '../lab/usage-error.ts'
+import { hasCommand } from '../language/commands/command-table.ts'
+import { nearestWord } from '../language/spelling-suggestions.ts'
+import { UsageError } from '../util/usage-error.ts'
 import { BRANCH_COMMANDS } from './branch-commands.ts'
 import { CHOICE_COMMANDS, choose } from './choice-commands.ts'
 import type { Answer, CommandScope, DebugCommand } from './command-types.ts'

@@ -1,11 +1,11 @@
 /** JavaScript expressions over the processes' states, for `until`, `changed`, `watch` and `print`. */
 import { type Context, compileFunction, createContext, Script } from 'node:vm'
 import { toPlainData } from '../events/state-changes.ts'
-import { UsageError } from '../lab/usage-error.ts'
 import { isNode } from '../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../protocol/machine.ts'
 import { MS } from '../protocol/time.ts'
 import type { Json } from '../util/exact-json.ts'
+import { UsageError } from '../util/usage-error.ts'
 import { type Branch, type Frame, type ProcessView, yieldAt } from './branch.ts'
 
 /** The time that an expression gets for one batch of steps. Starting a time limit costs a thread, so there is none for each step. */

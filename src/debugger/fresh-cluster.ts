@@ -1,8 +1,9 @@
 /** The start state of `splitbrain debug --mode M`. */
-import { UsageError } from '../lab/usage-error.ts'
+
 import { nodeIds } from '../protocol/endpoint-ids.ts'
 import { defaultSettings, type ScenarioChanges } from '../sim/runner/scenario.ts'
 import type { SimOverrides, SimulatedMode } from '../sim/simulation.ts'
+import { UsageError } from '../util/usage-error.ts'
 
 /** The smallest cluster in which a majority is not everybody. */
 const SMALL_CLUSTER = 3

@@ -1,8 +1,8 @@
 /** The commands that move along a branch. */
 import { isDeepStrictEqual } from 'node:util'
 import type { Step } from '../events/step-types.ts'
-import { UsageError } from '../lab/usage-error.ts'
 import { plural } from '../util/plural.ts'
+import { UsageError } from '../util/usage-error.ts'
 import { findMessage } from './choice-commands.ts'
 import { type Answer, type CommandScope, type DebugCommand, numberOf, takesNothing } from './command-types.ts'
 import { Expression, type Outcome } from './expression.ts'

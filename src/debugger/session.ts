@@ -1,7 +1,8 @@
 /** A debugging session: its branches, the current step, and what the user has chosen to see. */
-import { UsageError } from '../lab/usage-error.ts'
+
 import { type Choice, processOf } from '../sim/schedule/schedule.ts'
 import { formatChoice } from '../sim/schedule/schedule-file.ts'
+import { UsageError } from '../util/usage-error.ts'
 import { Branch, type Frame, type RunStart } from './branch.ts'
 import { defaultChoice } from './default-choice.ts'
 import type { Expression } from './expression.ts'

@@ -1,11 +1,11 @@
 /** The commands that show something, and leave the run as it is. */
 import { formatStall } from '../events/stall-text.ts'
 import { formatStep, formatSteps } from '../events/step-text.ts'
-import { UsageError } from '../lab/usage-error.ts'
 import { explainStall } from '../sim/liveness/stall-explanation.ts'
 import { runAtOnce } from '../sim/runner/interruptible.ts'
 import { sourceLines } from '../sim/schedule/source-lines.ts'
 import { plural } from '../util/plural.ts'
+import { UsageError } from '../util/usage-error.ts'
 import { type DebugCommand, numberOf, takesNothing, wordsOf } from './command-types.ts'
 import { Expression } from './expression.ts'
 import { outcomeText, pendingListLines, ruleLines, stateLines, stepLines, watchText } from './moment-text.ts'

@@ -2,11 +2,11 @@
 
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs'
 import { basename, dirname, extname, join, relative, resolve, sep } from 'node:path'
-import { envFilesNamedBy, isEnvFileName } from '../protocol/application/env-file-names.ts'
-import type { FileSyntax } from '../protocol/application/file-credentials.ts'
+import { envFilesNamedBy, isEnvFileName } from '../secrets/env-file-names.ts'
+import type { FileSyntax } from '../secrets/file-credentials.ts'
+import { CERTAIN_NAME } from '../secrets/masking/credential-names.ts'
 import { attempt } from '../util/attempt.ts'
 import { isInside } from '../util/io/path-containment.ts'
-import { CERTAIN_NAME } from '../util/masking/credential-names.ts'
 
 export const MAX_FILES = 100
 const MAX_FILE_BYTES = 1024 * 1024

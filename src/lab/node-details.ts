@@ -1,15 +1,16 @@
 /** Collects what one process stores, for the screen's node view. It runs read-only commands, but leaves no event and no history. */
+
+import { quoteIfNeeded } from '../language/parser/tokenizer.ts'
 import type { EndpointId } from '../protocol/machine.ts'
 import { findModeCommand } from '../protocol/mode-commands.ts'
 import { showValue } from '../util/quoted-text.ts'
 import { isObject } from '../util/schema.ts'
 import { type TextTableRow, tableLines } from '../util/text-table.ts'
-import type { CommandScope } from './commands/command-context.ts'
+import type { CommandScope } from './context/command-context.ts'
 import { peekLocalCopy } from './expect/fact-reader.ts'
-import { newestKeys } from './expect/history-queries.ts'
-import { quoteIfNeeded } from './language/parser/tokenizer.ts'
 import type { DataSection, NodeDetails } from './node-details-types.ts'
 import { clusterPortOf } from './run/cluster-inspector.ts'
+import { newestKeys } from './run/history-queries.ts'
 
 /** Each key costs one query. */
 const MAX_KEYS = 20

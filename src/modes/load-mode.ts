@@ -20,17 +20,16 @@ const RESERVED_NAMES: readonly string[] = modeTable.filter(({ kind }) => kind !=
 export async function loadMode(nameOrPath: ModeHandle, baseDir = '.'): Promise<Mode> {
   if (typeof nameOrPath !== 'string') {
     if (isServicePath(nameOrPath.path)) return (await import('./service/service-mode.ts')).serviceMode(nameOrPath)
-    return (await import('../user-protocol/loader/evaluate-mode.ts')).evaluateMode(nameOrPath)
+    return (await import('../loader/evaluate-mode.ts')).evaluateMode(nameOrPath)
   }
   if (isServicePath(nameOrPath)) return loadMode(await compileService(nameOrPath, baseDir))
   if (isModePath(nameOrPath)) {
-    const { compileProtocol, warnOnce } = await import('../user-protocol/loader/compile-with-imports.ts')
-    const { evaluateMode } = await import('../user-protocol/loader/evaluate-mode.ts')
+    const { compileProtocol, warnOnce } = await import('../loader/compile-with-imports.ts')
+    const { evaluateMode } = await import('../loader/evaluate-mode.ts')
     return evaluateMode(compileProtocol(nameOrPath, baseDir, RESERVED_NAMES), { note: warnOnce })
   }
   const entry = findModeEntry(nameOrPath)
-  if (entry?.kind === 'bundled')
-    return (await import('../user-protocol/loader/load-bundled.ts')).loadBundled(entry.name, await entry.load())
+  if (entry?.kind === 'bundled') return (await import('../loader/load-bundled.ts')).loadBundled(entry.name, await entry.load())
   const mode = entry?.kind === 'external' ? await entry.load() : (await import('./core-modes.ts')).findMode(nameOrPath)
   if (mode === null) throw new ModeLoadError(`unknown mode ${nameOrPath}; available: ${MODE_NAMES.join(', ')}`)
   return mode
@@ -38,7 +37,7 @@ export async function loadMode(nameOrPath: ModeHandle, baseDir = '.'): Promise<M
 
 async function compileService(file: string, baseDir: string): Promise<ModeSource> {
   const [{ readServiceFile }, { parseServiceFile }, { YamlFileError }] = await Promise.all([
-    import('../user-protocol/loader/read-service-file.ts'),
+    import('../loader/read-service-file.ts'),
     import('./service/service-file-parser.ts'),
     import('../util/yaml-reader.ts'),
   ])
@@ -52,8 +51,8 @@ async function compileService(file: string, baseDir: string): Promise<ModeSource
 
 /** Returns the exports of a protocol's companion file, such as an exercise's rules. Rejects with ModeLoadError. */
 export async function loadExports(path: string): Promise<unknown> {
-  const { compileProtocol } = await import('../user-protocol/loader/compile-with-imports.ts')
-  return (await import('../user-protocol/loader/evaluate-mode.ts')).evaluateExports(compileProtocol(path, '.', []))
+  const { compileProtocol } = await import('../loader/compile-with-imports.ts')
+  return (await import('../loader/evaluate-mode.ts')).evaluateExports(compileProtocol(path, '.', []))
 }
 
 /** Returns the `--mode` argument for this mode, not shell-quoted: its name, or its path relative to the working directory. */

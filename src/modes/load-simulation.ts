@@ -27,7 +27,7 @@ export async function loadSimulatedMode(nameOrPath = DEFAULT_MODE, baseDir?: str
 
 async function loadSimulation(mode: MachineMode, overrides: SimOverrides): Promise<Simulation> {
   // The name does not decide this case, since a user's protocol may have the name of a built-in mode.
-  if (usesProtocolApi(mode)) return (await import('../user-protocol/sim/simulation.ts')).simulationOf(mode, overrides)
+  if (usesProtocolApi(mode)) return (await import('../protocol-sim/simulation.ts')).simulationOf(mode, overrides)
   const entry = findModeEntry(mode.name)
   return entry?.kind === 'core' ? entry.loadSimulation() : DEFAULT_SIMULATION
 }

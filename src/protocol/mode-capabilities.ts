@@ -1,6 +1,6 @@
 /** The capabilities of a `Mode`: groups of members that one part of the lab reads. A mode may omit all of them but its health. */
 
-import type { Paging, Selector, Success } from './application/answer-statements.ts'
+import type { Paging, Selector, Success } from './answer-statements.ts'
 import type {
   ClusterInspector,
   DeadEnd,

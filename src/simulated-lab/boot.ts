@@ -2,7 +2,7 @@
 
 import { EventEmitter } from 'node:events'
 import * as fs from 'node:fs'
-import { CHECK_LIMITS } from '../lab/expect/checks/checker-thread.ts'
+import { CHECK_LIMITS } from '../lab/run/checking/checker-thread.ts'
 import { realComputer } from '../lab/run/host/lab-computer.ts'
 import { whyNotSimulated } from '../protocol/machine-mode.ts'
 import { Computer } from '../simulated-host/computer.ts'

@@ -2,13 +2,13 @@
 
 import type { LessonLab, LessonLabRequest } from '../course/lessons/lesson-lab.ts'
 import type { Lab } from '../lab/lab.ts'
-import type { LabRequest } from '../lab/open-lab.ts'
 import { releaseRunFolder } from '../lab/run/recording/run-folder.ts'
-import { UsageError } from '../lab/usage-error.ts'
 import { DEFAULT_TIMING } from '../protocol/timing-seed.ts'
 import type { CheckResult, Simulation } from '../report/result.ts'
+import type { LabRequest } from '../runner/open-lab.ts'
 import { type Computer, ComputerFailure } from '../simulated-host/computer.ts'
 import type { Pace } from '../simulated-host/loop-runner.ts'
+import { UsageError } from '../util/usage-error.ts'
 import { boot, type SimulatedLab } from './boot.ts'
 import { type CallerPing, LockStep } from './lock-step.ts'
 

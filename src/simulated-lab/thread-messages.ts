@@ -1,8 +1,8 @@
 /** The messages between the command and a thread that runs one simulated lab at a time. */
-import type { ReplayRequest } from '../course/marking/attacks/attack-replay.ts'
-import type { SubmissionRunRequest } from '../course/marking/runs/run-in-one-mode.ts'
-import type { PortableLabTask } from '../lab/suites/lab-task.ts'
+import type { ReplayRequest } from '../marking/attacks/attack-replay.ts'
+import type { SubmissionRunRequest } from '../marking/runs/run-in-one-mode.ts'
 import type { RunEvent } from '../report/result.ts'
+import type { PortableLabTask } from '../runner/lab-task.ts'
 
 export type Job = { readonly timing: number; readonly patience: number } & (
   | { readonly lab: PortableLabTask }

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs'
+import { evaluateMode } from '../loader/evaluate-mode.ts'
+import { loadBundled } from '../loader/load-bundled.ts'
 import { findModeEntry } from '../modes/mode-table.ts'
 import { readNodeConfig, runNode } from '../runtime/process/run-node.ts'
-import { evaluateMode } from './loader/evaluate-mode.ts'
-import { loadBundled } from './loader/load-bundled.ts'
 
 const { mode, sourceFile } = readNodeConfig((config) => config.sourceFile !== undefined || findModeEntry(config.mode)?.kind === 'bundled')
 const entry = sourceFile === undefined ? findModeEntry(mode) : undefined

@@ -1,6 +1,6 @@
 /** The isolated JavaScript environment in which one incarnation of an object role runs. */
 import type { Protocol } from '../protocol/public/types.ts'
-import type { EventLoop } from './loader/realm/event-loop-types.ts'
+import type { EventLoop } from './event-loop-types.ts'
 
 /** The classes of plain data, of which each context has its own. */
 export interface Containers {

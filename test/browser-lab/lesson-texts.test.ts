@@ -4,8 +4,8 @@ import { cardsOf } from '../../src/browser-lab/lesson/cards.ts'
 import { lessonList } from '../../src/course/lessons/catalogue.ts'
 import { createLesson } from '../../src/course/lessons/lesson-builder.ts'
 import { startPlay } from '../../src/course/lessons/player/reducer.ts'
-import type { LabPart } from '../../src/lab/language/lab-file/lab-file-types.ts'
-import { loadLabs } from '../../src/lab/suites/lab-loader.ts'
+import type { LabPart } from '../../src/language/lab-file/lab-file-types.ts'
+import { loadLabs } from '../../src/runner/lab-loader.ts'
 import { everyNth, quickOr } from '../quick-tier.ts'
 
 // A challenge has a single card, whose text comes from its rules.

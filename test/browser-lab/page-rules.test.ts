@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { whyNotCommand, whyNotMode } from '../../src/browser-lab/run/page-rules.ts'
-import { parseLine } from '../../src/lab/language/parser/command-parser.ts'
-import { labContext } from '../../src/lab/suites/lab-loader.ts'
+import { labContext } from '../../src/lab/context/lab-file-context.ts'
+import { parseLine } from '../../src/language/parser/command-parser.ts'
 import { loadMode } from '../../src/modes/load-mode.ts'
 import { MODE_NAMES } from '../../src/modes/mode-table.ts'
 

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { passagesOf, type RichText, richBlocks, richInline, type TextContext } from '../../src/browser-lab/lesson/rich-text.ts'
 import { MAX_TERMS, type RichTerm } from '../../src/browser-lab/lesson/term-marker.ts'
 import { COURSE_TERMS } from '../../src/course/glossary/course-terms.ts'
-import { findTerm } from '../../src/lab/language/glossary-entry.ts'
+import { findTerm } from '../../src/language/glossary-entry.ts'
 import { glossary as dynamo } from '../../src/modes/dynamo/glossary.ts'
 import { glossary as raft } from '../../src/modes/raft/glossary.ts'
 

@@ -3,7 +3,7 @@ import { parseLink } from '../../src/browser-lab/run/link.ts'
 import { whyNotMode } from '../../src/browser-lab/run/page-rules.ts'
 import { Refused } from '../../src/browser-lab/run/recording.ts'
 import { checkSettings } from '../../src/browser-lab/run/setup-settings.ts'
-import { allSettings } from '../../src/lab/language/setting-parser.ts'
+import { allSettings } from '../../src/language/setting-parser.ts'
 import { loadMode } from '../../src/modes/load-mode.ts'
 import { MODE_NAMES } from '../../src/modes/mode-table.ts'
 

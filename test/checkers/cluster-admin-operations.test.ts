@@ -4,7 +4,7 @@ import { formatCompletion } from '../../src/checkers/explain/verdict-format.ts'
 import { rejectUnsupportedOperations } from '../../src/checkers/history-files/supported-operations.ts'
 import { checkers } from '../../src/checkers/registry.ts'
 import type { HistoryEvent } from '../../src/history/event-types.ts'
-import { unreadKeys, writtenKeys } from '../../src/lab/expect/checks/final-read-keys.ts'
+import { unreadKeys, writtenKeys } from '../../src/lab/checks/final-read-keys.ts'
 import { columnsOf } from '../history/event-columns-builder.ts'
 import { script } from './history-dsl.ts'
 

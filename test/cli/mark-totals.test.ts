@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import type { CliModules } from '../../src/cli/lazy-modules.ts'
 import { main } from '../../src/cli/main.ts'
-import type { MarkRow } from '../../src/course/marking/mark-row.ts'
+import type { MarkRow } from '../../src/marking/mark-row.ts'
 import { testContext } from './fake-context.ts'
 
 type Points = Readonly<Record<string, number>>

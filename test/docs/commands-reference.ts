@@ -1,6 +1,6 @@
 /** Generates the reference of the prompt's commands from the table that drives `help`. */
-import { COMMAND_GROUPS, type CommandSpec, type OptionSpec } from '../../src/lab/language/commands/command-spec.ts'
-import { commandsOf } from '../../src/lab/language/commands/command-table.ts'
+import { COMMAND_GROUPS, type CommandSpec, type OptionSpec } from '../../src/language/commands/command-spec.ts'
+import { commandsOf } from '../../src/language/commands/command-table.ts'
 import type { Mode } from '../../src/protocol/mode.ts'
 import { capitalised, code, list, paragraphs, sentence, text } from './markdown.ts'
 

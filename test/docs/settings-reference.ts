@@ -1,5 +1,5 @@
 /** Generates the reference of the settings from the tables that drive `help settings`. */
-import { generalSettings, type Setting } from '../../src/lab/language/setting-parser.ts'
+import { generalSettings, type Setting } from '../../src/language/setting-parser.ts'
 import type { Mode } from '../../src/protocol/mode.ts'
 import { capitalised, code, list, paragraphs, text } from './markdown.ts'
 

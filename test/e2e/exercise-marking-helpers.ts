@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { expect } from 'vitest'
-import type { Exercise } from '../course/marking/exercise-fixtures.ts'
+import type { Exercise } from '../marking/exercise-fixtures.ts'
 import { runBuilt } from './built-cli-runner.ts'
 
 export type Solution = 'right' | 'wrong' | 'empty' | 'trick'

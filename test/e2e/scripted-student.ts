@@ -1,5 +1,5 @@
 /** A scripted student who sees only the terminal screen, answers each question wrongly at first, and does every task. */
-import type { LabPart, Prediction } from '../../src/lab/language/lab-file/lab-file-types.ts'
+import type { LabPart, Prediction } from '../../src/language/lab-file/lab-file-types.ts'
 import type { Session } from './pseudo-terminal.ts'
 
 /** How long the lesson may stay unchanged before it counts as stuck. Allows for a busy machine being several times slower. */

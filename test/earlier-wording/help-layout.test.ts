@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
-import { HELP_WIDTH } from '../../src/lab/language/help-layout.ts'
-import { helpFor } from '../../src/lab/language/help-text.ts'
+import { HELP_WIDTH } from '../../src/language/help-layout.ts'
+import { helpFor } from '../../src/language/help-text.ts'
 import { loadMode } from '../../src/modes/load-mode.ts'
-import { accepts } from '../lab/language/printed-answers.ts'
+import { accepts } from '../language/printed-answers.ts'
 
 const mode = await loadMode('raft')
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { accepts } from '../lab/language/printed-answers.ts'
+import { accepts } from '../language/printed-answers.ts'
 
 it.each([
   [['ok 191 ok, 9 fail, 0 unknown; *'], ['ok 191 ok, 1 fail, 0 unknown, 8 conflicts; p50 1.5 ms, p99 4.0 ms'], true],

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { accepts } from '../lab/language/printed-answers.ts'
+import { accepts } from '../language/printed-answers.ts'
 
 it.each([
   ['fail no-account: there is no account bob; put bob 0 opens one', 'fail no-account: there is no account bob'],

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest'
 import { ANSWER_PHRASES } from '../../src/earlier-wording/line-rules.ts'
 import phrases from '../../src/earlier-wording/phrases.json' with { type: 'json' }
 import { type PhraseChange, rewritePhrases } from '../../src/util/phrase-rewriter.ts'
-import { accepts, printed, stored } from '../lab/language/printed-answers.ts'
+import { accepts, printed, stored } from '../language/printed-answers.ts'
 
 const PLACEHOLDER = /\{(\d)\}/g
 

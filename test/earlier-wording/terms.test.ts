@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
-import { displayedReason } from '../../src/lab/language/answers/failure-reason-rewording.ts'
-import { parseViewDirective } from '../../src/lab/language/lab-file/view-directive.ts'
+import { displayedReason } from '../../src/language/answers/failure-reason-rewording.ts'
+import { parseViewDirective } from '../../src/language/lab-file/view-directive.ts'
 import { sharded } from '../../src/modes/sharded/mode.ts'
-import { accepts } from '../lab/language/printed-answers.ts'
+import { accepts } from '../language/printed-answers.ts'
 
 test.each([
   ['map 1: 64 parts in 2 groups', 'map 1: 64 shards in 2 groups'],

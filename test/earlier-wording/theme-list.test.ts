@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { accepts } from '../lab/language/printed-answers.ts'
+import { accepts } from '../language/printed-answers.ts'
 
 test('the list of themes matches its earlier form without commas', async () => {
   const start = 'Type "learn 2" for week 2, "learn all" or "learn THEME". Themes:'

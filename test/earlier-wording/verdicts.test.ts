@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { accepts } from '../lab/language/printed-answers.ts'
+import { accepts } from '../language/printed-answers.ts'
 
 const TODAY = [
   'fail check: linearizable: invalid',

@@ -1,7 +1,7 @@
 /** Tests how nodes are grouped into sides under partitions, one-way link failures and partial connectivity. */
 import { expect, test } from 'vitest'
 import { type NetworkSide, networkSidesOf } from '../../src/events/partition-sides.ts'
-import { LinkFaultSampler } from '../../src/lab/sampling/link-fault-sampler.ts'
+import { LinkFaultSampler } from '../../src/lab/run/sampling/link-fault-sampler.ts'
 import { NetworkPlan } from '../../src/network/fault-plan.ts'
 import { nodeIds } from '../../src/protocol/endpoint-ids.ts'
 import { SLOW } from '../quick-tier.ts'

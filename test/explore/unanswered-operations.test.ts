@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
+import { enginesFor } from '../loader/engines.ts'
 import { quickOr } from '../quick-tier.ts'
-import { enginesFor } from '../user-protocol/loader/engines.ts'
 
 const answering = (condition: string) => `import { applyOp, protocol } from 'splitbrain/protocol'
 const p = protocol()

@@ -5,11 +5,11 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll } from 'vitest'
 import { bundledCourse } from '../../src/course/bundled-course.ts'
-import type { LabEvent } from '../../src/lab/answer-types.ts'
 import type { Lab } from '../../src/lab/lab.ts'
-import { formatAnswer } from '../../src/lab/language/answers/answer-format.ts'
-import { answerFormatOf } from '../../src/lab/language/command-classification.ts'
-import { type LabRequest, openLabFor } from '../../src/lab/open-lab.ts'
+import type { LabEvent } from '../../src/language/answer-types.ts'
+import { formatAnswer } from '../../src/language/answers/answer-format.ts'
+import { answerFormatOf } from '../../src/language/command-classification.ts'
+import { type LabRequest, openLabFor } from '../../src/runner/open-lab.ts'
 
 export function freshFolder(): string {
   return mkdtempSync(join(tmpdir(), 'splitbrain-lab-'))

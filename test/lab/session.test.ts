@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { Session } from '../../src/lab/session.ts'
+import { Session } from '../../src/lab/session/session.ts'
 
 function elect(session: Session): void {
   session.onEvent({ time: 0, type: 'node', event: { type: 'became-leader' } })

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { commandsOf } from '../../src/lab/language/commands/command-table.ts'
+import { commandsOf } from '../../src/language/commands/command-table.ts'
 import { modes } from '../../src/modes/core-modes.ts'
 import { loadMode } from '../../src/modes/load-mode.ts'
 import { MODE_NAMES, modeTable } from '../../src/modes/mode-table.ts'

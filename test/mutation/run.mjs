@@ -3,7 +3,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Argument, Command } from 'commander'
-import { tierOf } from '../runner/tiers.mjs'
+import { tierOf } from '../harness/tiers.mjs'
 import { AREAS } from './areas.mjs'
 import { exitOnSignals, positive, runMain, shorten } from './command-line.mjs'
 import { drawSample, instrument, listMutants } from './mutants.mjs'

@@ -1,6 +1,6 @@
 /** Tests that every reporter shows what a pass leaves open. */
 import { describe, expect, test } from 'vitest'
-import { hunt } from '../../src/lab/chaos-rounds/hunt.ts'
+import { hunt } from '../../src/chaos/rounds/hunt.ts'
 import { exitOfSuite } from '../../src/report/exit-codes.ts'
 import { githubStepSummary } from '../../src/report/formats/github-actions.ts'
 import { toJunit } from '../../src/report/formats/junit.ts'

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { shrinkSeedToSchedule } from '../../src/sim/shrinking/schedule-shrinker.ts'
 import { simulate } from '../../src/sim/simulate.ts'
-import { quorumRegister, simulated } from '../user-protocol/sim/protocols.ts'
+import { quorumRegister, simulated } from '../protocol-sim/protocols.ts'
 
 const mode = await simulated(quorumRegister())
 

@@ -1,7 +1,7 @@
 /** A fake lab for screen tests. The test decides what each command answers, and when. */
 
 import { emptyScene, type NodeScene, type Scene } from '../../src/events/scene/scene.ts'
-import type { Answer, LabEvent } from '../../src/lab/answer-types.ts'
+import type { Answer, LabEvent } from '../../src/language/answer-types.ts'
 import type { Completion, LabDashboard, LabPort, LabSetup } from '../../src/tui/session/lab-interface.ts'
 
 /** Five healthy nodes with n4 as leader, one second after the start. */

@@ -5,10 +5,10 @@ import { explore } from '../../src/explore/explore.ts'
 import { simulate } from '../../src/sim/simulate.ts'
 import { toProgram } from '../../src/user-protocol/resolved-definition.ts'
 import { NO_LIMITS } from '../explore/run-explore.ts'
+import { simulated } from '../protocol-sim/protocols.ts'
+import { search } from '../protocol-sim/search/search-runs.ts'
 import { quickOr, SLOW } from '../quick-tier.ts'
 import { startMachines } from './machine-harness.ts'
-import { simulated } from './sim/protocols.ts'
-import { search } from './sim/search/search-runs.ts'
 
 const p = protocol()
 

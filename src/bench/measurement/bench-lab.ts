@@ -1,8 +1,8 @@
 import { MachineDriver } from '../../drivers/machine/driver.ts'
 import type { Lab } from '../../lab/lab.ts'
-import { type LabRequest, openLabFor } from '../../lab/open-lab.ts'
 import type { Run } from '../../lab/run/run.ts'
 import { assert } from '../../protocol/assert.ts'
+import { type LabRequest, openLabFor } from '../../runner/open-lab.ts'
 import type { BenchScope } from './scratch-folder.ts'
 
 /** Opens a lab that closes with the scope, and waits until its cluster is healthy. */

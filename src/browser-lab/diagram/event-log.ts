@@ -2,9 +2,9 @@
 
 import { formatCompletion, formatInvocation } from '../../checkers/explain/verdict-format.ts'
 import type { FaultEvent, HistoryEvent } from '../../history/event-types.ts'
-import { commandsOf } from '../../lab/language/commands/command-table.ts'
 import type { Run } from '../../lab/run/run.ts'
-import { DepartureReader } from '../../lab/sampling/departure-sampler.ts'
+import { DepartureReader } from '../../lab/run/sampling/departure-sampler.ts'
+import { commandsOf } from '../../language/commands/command-table.ts'
 import { isHelper, isNode, isUserClient, PROBE } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import { isIncarnationRefusal } from '../../protocol/message-display.ts'

@@ -2,9 +2,9 @@
 
 import type { AnswerFacts, StepProgress } from '../../course/lessons/player/state.ts'
 import { withoutUndoHint } from '../../course/lessons/player/step-display.ts'
-import type { ParsedCommand } from '../../lab/language/command-ast.ts'
-import { hasEffect } from '../../lab/language/command-effect.ts'
-import type { LabBlock } from '../../lab/language/lab-file/lab-file-types.ts'
+import type { ParsedCommand } from '../../language/command-ast.ts'
+import { hasEffect } from '../../language/command-effect.ts'
+import type { LabBlock } from '../../language/lab-file/lab-file-types.ts'
 
 /** Whether the command only prepares the next one. */
 export function prepares(command: ParsedCommand): boolean {

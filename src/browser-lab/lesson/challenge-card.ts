@@ -14,8 +14,8 @@ import {
 import { choiceOf } from '../../course/challenges/repair-choice.ts'
 import type { PlayState } from '../../course/lessons/player/state.ts'
 import { capitalise } from '../../course/lessons/player/step-display.ts'
-import type { Move } from '../../lab/challenge/result-types.ts'
-import { lineOf, MAX_MOVES, openPatterns, repairNameOf } from '../../lab/language/challenge/challenge-rules.ts'
+import { lineOf, MAX_MOVES, openPatterns, repairNameOf } from '../../language/challenge/challenge-rules.ts'
+import type { Move } from '../../runner/challenge/result-types.ts'
 import type { AllowedMoves, CardContent, ChallengeOutcome, LessonButton, Remark, ShownStep } from './lesson-view.ts'
 import { richBlocks, richInline, type TextContext } from './rich-text.ts'
 

@@ -1,8 +1,8 @@
 /** What the page shows of a lesson: one card, and what the student can do there. */
 
 import type { StepProgress } from '../../course/lessons/player/state.ts'
-import type { Condition } from '../../lab/challenge/result-types.ts'
-import type { MovePattern } from '../../lab/language/challenge/move-pattern.ts'
+import type { MovePattern } from '../../language/challenge/move-pattern.ts'
+import type { Condition } from '../../runner/challenge/result-types.ts'
 import type { Period } from '../diagram/drawn-run.ts'
 import type { NextInput } from '../run/next-input.ts'
 import type { Card } from './cards.ts'

@@ -1,8 +1,8 @@
 /** Chooses the line at whose moment a card's picture rests once its step has run. */
 import { initialSteps } from '../../course/lessons/player/reducer.ts'
 import { groupSteps } from '../../course/lessons/player/step-display.ts'
-import type { ParsedCommand } from '../../lab/language/command-ast.ts'
-import type { LabBlock, LabPart, LabStep } from '../../lab/language/lab-file/lab-file-types.ts'
+import type { ParsedCommand } from '../../language/command-ast.ts'
+import type { LabBlock, LabPart, LabStep } from '../../language/lab-file/lab-file-types.ts'
 import { prepares } from './brief-steps.ts'
 import type { Card } from './cards.ts'
 import type { LineId } from './lesson-view.ts'

@@ -1,7 +1,7 @@
 /** Turns a lesson's Markdown into a tree that the worker can post to the page, where `ui/lesson/Rich.tsx` draws it. */
 import { existsSync, readFileSync } from 'node:fs'
-import { labsFolder } from '../../lab/suites/bundled-labs.ts'
 import type { GlossaryEntry } from '../../protocol/mode.ts'
+import { labsFolder } from '../../runner/bundled-labs.ts'
 import { type MarkdownBlock, readBlocks } from '../../util/markdown/block-parser.ts'
 import { splitLines } from '../../util/markdown/front-matter.ts'
 import { type Inline, type References, readInline, referencesIn } from '../../util/markdown/inline-parser.ts'

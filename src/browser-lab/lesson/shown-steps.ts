@@ -3,7 +3,7 @@ import { answeredAfter, isShownWaiting, WAITS } from '../../course/lessons/playe
 import { initialSteps } from '../../course/lessons/player/reducer.ts'
 import type { BlockProgress, PlayState, StepProgress, Variables } from '../../course/lessons/player/state.ts'
 import { groupSteps, isCheckStep, shortAnswerOf } from '../../course/lessons/player/step-display.ts'
-import type { LabBlock } from '../../lab/language/lab-file/lab-file-types.ts'
+import type { LabBlock } from '../../language/lab-file/lab-file-types.ts'
 import { briefAnswerOf, isHousekeeping } from './brief-steps.ts'
 import { withoutTimeout, withValues } from './command-text.ts'
 import type { LineId, ShownStep } from './lesson-view.ts'

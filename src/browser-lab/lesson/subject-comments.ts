@@ -1,5 +1,5 @@
 /** Reads the comments with which a card names its subject: the processes, the panels and the moment that the picture shows. */
-import type { LabBlock, LabPart, LabStep } from '../../lab/language/lab-file/lab-file-types.ts'
+import type { LabBlock, LabPart, LabStep } from '../../language/lab-file/lab-file-types.ts'
 
 const SUBJECT_COMMENT = /<!--\s*(only|panels|at):((?:(?!<!--).)*?)-->/gis
 

@@ -1,6 +1,6 @@
 /** Finds the glossary's terms in a lesson's text. */
 import { COURSE_TERMS } from '../../course/glossary/course-terms.ts'
-import { findTerm, matchesTerm } from '../../lab/language/glossary-entry.ts'
+import { findTerm, matchesTerm } from '../../language/glossary-entry.ts'
 import type { GlossaryEntry } from '../../protocol/mode.ts'
 import { hasGlossarySense, type TermPlace } from './term-senses.ts'
 

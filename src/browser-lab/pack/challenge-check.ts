@@ -1,8 +1,8 @@
 /** Finds, before a class has worked on a teacher's page, what would keep `mark` from marking it. */
 import { resolve } from 'node:path'
-import { checkOwnSolution, type Round } from '../../course/marking/attacks/key-check.ts'
-import { bundledLabName } from '../../lab/suites/bundled-labs.ts'
-import type { LabSource } from '../../lab/suites/lab-loader.ts'
+import { checkOwnSolution, type Round } from '../../marking/attacks/key-check.ts'
+import { bundledLabName } from '../../runner/bundled-labs.ts'
+import type { LabSource } from '../../runner/lab-loader.ts'
 import { replaySimulatedAttacks } from '../../simulated-lab/thread-pool.ts'
 
 /** Throws UsageError. The bundled challenges have their own tests, and a handout has no solution to try. */

@@ -1,8 +1,8 @@
 /** Finds the mistakes in the comments that direct a lesson. The page ignores such a comment, so its author must be told. */
 import { createLesson } from '../../course/lessons/lesson-builder.ts'
 import { startPlay } from '../../course/lessons/player/reducer.ts'
-import { nearestWord } from '../../lab/language/spelling-suggestions.ts'
-import type { LabSource } from '../../lab/suites/lab-loader.ts'
+import { nearestWord } from '../../language/spelling-suggestions.ts'
+import type { LabSource } from '../../runner/lab-loader.ts'
 import { splitLines } from '../../util/markdown/front-matter.ts'
 import { cardsOf } from '../lesson/cards.ts'
 import { namedLineOf } from '../lesson/resting-line.ts'

@@ -3,7 +3,7 @@
 import { resolve } from 'node:path'
 import { progressOf } from '../../course/lessons/lesson-builder.ts'
 import { countUnanswered } from '../../course/lessons/player/questions.ts'
-import { isFinished, type LessonReplayer, type PlayedLesson } from '../../course/marking/lessons/mark-lessons.ts'
+import { isFinished, type LessonReplayer, type PlayedLesson } from '../../marking/lessons/mark-lessons.ts'
 import { mayHaveFinished, parseLink } from '../run/link.ts'
 import { RecordedRun } from '../run/recorded-run.ts'
 import type { CatchUp } from '../run/recording.ts'

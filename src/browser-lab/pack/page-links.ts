@@ -1,5 +1,5 @@
 /** Reads the links of this version's pages for `splitbrain mark`. */
-import type { PageLinks } from '../../course/marking/attacks/submitted-games.ts'
+import type { PageLinks } from '../../marking/attacks/submitted-games.ts'
 import { parseLink } from '../run/link.ts'
 import { possibleNamesOf } from './packed-labs.ts'
 import { pageBuild } from './page-html.ts'

@@ -3,7 +3,7 @@
  * run's time waits until it has arrived there, before its receiver acts. The order of all events stays that of the run.
  */
 import type { MessageInFlight } from '../../events/event-types.ts'
-import { isBookkeeping } from '../../lab/language/command-classification.ts'
+import { isBookkeeping } from '../../language/command-classification.ts'
 import type { FineTrace, TracePoint } from './fine-trace.ts'
 
 /** A message's time on the screen at playback speed 1, and on the clock of the messages, where it equals that of slow motion. */

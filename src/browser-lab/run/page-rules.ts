@@ -1,9 +1,9 @@
 /** Decides which modes and commands the page runs. It applies to typed lines, to links, and to the labs that a page is made of. */
 
-import type { ParsedCommand } from '../../lab/language/command-ast.ts'
-import type { Offers } from '../../lab/language/offers.ts'
-import { lessonNames } from '../../lab/suites/lesson-index.ts'
+import type { ParsedCommand } from '../../language/command-ast.ts'
+import type { Offers } from '../../language/offers.ts'
 import { findModeEntry } from '../../modes/mode-table.ts'
+import { lessonNames } from '../../runner/lesson-index.ts'
 import { LIMITS, Refused, type Setup } from './recording.ts'
 
 /** The options of a mode's commands whose values are paths. */

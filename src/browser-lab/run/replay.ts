@@ -1,6 +1,7 @@
 /** Checks a stranger's recording, and replays it. */
-import { parseLine } from '../../lab/language/parser/command-parser.ts'
-import { labContext } from '../../lab/suites/lab-loader.ts'
+
+import { labContext } from '../../lab/context/lab-file-context.ts'
+import { parseLine } from '../../language/parser/command-parser.ts'
 import { loadMode } from '../../modes/load-mode.ts'
 import { hasReachedChange, mustWait, playToPlace } from './catch-up.ts'
 import { whyNotCommand } from './page-rules.ts'

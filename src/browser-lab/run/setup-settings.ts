@@ -1,6 +1,6 @@
 /** Checks the settings that a link names, before any node starts. */
-import { describeProblemWithoutColumn } from '../../lab/language/parser/parse-errors.ts'
-import { completeSettings, findSettingsConflict } from '../../lab/language/setting-parser.ts'
+import { describeProblemWithoutColumn } from '../../language/parser/parse-errors.ts'
+import { completeSettings, findSettingsConflict } from '../../language/setting-parser.ts'
 import { loadMode } from '../../modes/load-mode.ts'
 import { initialNodeIds } from '../../protocol/endpoint-ids.ts'
 import type { Mode } from '../../protocol/mode.ts'

@@ -1,6 +1,6 @@
 /** The page's end of the worker: it starts sessions, sends the user's actions, and holds what the worker has reported. */
 
-import { wordOfLink } from '../../course/marking/hand-in-words.ts'
+import { wordOfLink } from '../../marking/hand-in-words.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { MAX_RUN_EVENTS } from '../diagram/run-event.ts'
 import type { LessonView } from '../lesson/lesson-view.ts'

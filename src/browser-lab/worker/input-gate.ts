@@ -2,7 +2,7 @@
  * Lets the screen's inputs through to the run, but only between two ticks. The screen also acts from timers and from the answers of
  * earlier commands, which can fall in the middle of a tick.
  */
-import type { Answer } from '../../lab/answer-types.ts'
+import type { Answer } from '../../language/answer-types.ts'
 import type { GivenCommand, RecordedRun } from '../run/recorded-run.ts'
 
 export class InputGate {

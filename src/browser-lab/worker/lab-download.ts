@@ -2,7 +2,7 @@
 
 import { savedAttackOf } from '../../course/challenges/saved-attack.ts'
 import { labTextOf } from '../../lab/commands/saved-session.ts'
-import { commandNameOfLine } from '../../lab/language/command-classification.ts'
+import { commandNameOfLine } from '../../language/command-classification.ts'
 import type { FromWorker } from '../messages.ts'
 import { shownChecksOf } from './shown-checks.ts'
 import type { Frame } from './timeline.ts'

@@ -1,10 +1,10 @@
 /** One session of the page: it replays a recording, and then runs the lab at the pace of real time. */
 
 import { parseGameLine } from '../../course/challenges/game-lines.ts'
-import { commandNameOfLine, isBookkeeping } from '../../lab/language/command-classification.ts'
-import { parseLine } from '../../lab/language/parser/command-parser.ts'
-import { describeProblemWithoutColumn } from '../../lab/language/parser/parse-errors.ts'
-import { labContext } from '../../lab/suites/lab-loader.ts'
+import { labContext } from '../../lab/context/lab-file-context.ts'
+import { commandNameOfLine, isBookkeeping } from '../../language/command-classification.ts'
+import { parseLine } from '../../language/parser/command-parser.ts'
+import { describeProblemWithoutColumn } from '../../language/parser/parse-errors.ts'
 import { isQuitCommand } from '../../tui/prompt/input-conventions.ts'
 import { isUsageError } from '../../tui/session/lab-interface.ts'
 import { messageOf } from '../../util/error-message.ts'

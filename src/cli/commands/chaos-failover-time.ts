@@ -1,10 +1,10 @@
 /** Settles the failover time before the rounds of `splitbrain chaos`, and tells the user how long a round will take. */
 
-import type { Reaction } from '../../lab/chaos-rounds/failover-measurement.ts'
-import { knowsLeaders, type RoundSpec, roundAsGiven } from '../../lab/chaos-rounds/round.ts'
-import { plannedRoundMs } from '../../lab/chaos-rounds/round-lab.ts'
-import { measurementLoad } from '../../lab/chaos-rounds/round-load.ts'
-import { LONG_TURNS_MS, lacksLongFaults, longFaults } from '../../lab/chaos-rounds/timed-parts.ts'
+import type { Reaction } from '../../chaos/rounds/failover-measurement.ts'
+import { knowsLeaders, type RoundSpec, roundAsGiven } from '../../chaos/rounds/round.ts'
+import { plannedRoundMs } from '../../chaos/rounds/round-lab.ts'
+import { measurementLoad } from '../../chaos/rounds/round-load.ts'
+import { LONG_TURNS_MS, lacksLongFaults, longFaults } from '../../chaos/rounds/timed-parts.ts'
 import { optionsFromSettings } from '../../lab/run/options-from-settings.ts'
 import type { RunOptions } from '../../lab/run/run-options.ts'
 import { formatRoughDuration } from '../../tui/draw/time-format.ts'
@@ -64,7 +64,7 @@ export function ownClusterOptions(spec: RoundSpec, { bin, folder = process.cwd()
 }
 
 async function measure(spec: RoundSpec, flags: ChaosFlags, print: Print, signal: AbortSignal): Promise<number | 'interrupted'> {
-  const { CLIENT_TIMEOUT_MS, MEASUREMENT_LIMIT_MS, measureFailover } = await import('../../lab/chaos-rounds/failover-measurement.ts')
+  const { CLIENT_TIMEOUT_MS, MEASUREMENT_LIMIT_MS, measureFailover } = await import('../../chaos/rounds/failover-measurement.ts')
   checkWritable([flags.json, flags.junit].filter((file) => file !== undefined))
   const options = ownClusterOptions(spec, flags)
   const limit = formatDuration(MEASUREMENT_LIMIT_MS)

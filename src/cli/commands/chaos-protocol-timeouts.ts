@@ -1,8 +1,8 @@
 /** Finds the timeouts of a user's protocol before the rounds of `splitbrain chaos`, and tells the user how long a round will take. */
 
-import { type RoundSpec, roundAsGiven } from '../../lab/chaos-rounds/round.ts'
-import { plannedRoundMs, withNeededSettings } from '../../lab/chaos-rounds/round-lab.ts'
-import { type ProtocolTimeouts, timeoutFaultMs } from '../../lab/chaos-rounds/timeout-fault-length.ts'
+import { type RoundSpec, roundAsGiven } from '../../chaos/rounds/round.ts'
+import { plannedRoundMs, withNeededSettings } from '../../chaos/rounds/round-lab.ts'
+import { type ProtocolTimeouts, timeoutFaultMs } from '../../chaos/rounds/timeout-fault-length.ts'
 import { optionsFromSettings } from '../../lab/run/options-from-settings.ts'
 import { formatRoughDuration } from '../../tui/draw/time-format.ts'
 import { formatDuration } from '../../util/units.ts'
@@ -14,7 +14,7 @@ import { printerOf } from './chaos-failover-time.ts'
 export async function protocolTimeoutsFor(context: CliContext, spec: RoundSpec, flags: ChaosFlags): Promise<ProtocolTimeouts | null> {
   const round = roundAsGiven(spec)
   if (round.limits.profile.isUserProtocol !== true) return null
-  const { findTimeouts } = await import('../../lab/chaos-rounds/protocol-timeouts.ts')
+  const { findTimeouts } = await import('../../chaos/rounds/protocol-timeouts.ts')
   const timeouts = await findTimeouts(optionsFromSettings(spec.mode, withNeededSettings(spec)))
   const extraFaultMs = flags.extraFault ?? timeoutFaultMs(round, timeouts, { index: 0, hasTime: flags.for !== undefined })
   if (flags.simulated === true || extraFaultMs === undefined || round.holdMs !== undefined) return timeouts

@@ -2,19 +2,18 @@
 
 import { randomInt } from 'node:crypto'
 import { availableParallelism } from 'node:os'
-import { DEFAULT_ROUNDS } from '../../lab/chaos-rounds/default-rounds.ts'
-import { extraFaultMsOf, followedBy, hunt, mayGoOn } from '../../lab/chaos-rounds/hunt.ts'
-import { type RoundSpec, roundAsGiven } from '../../lab/chaos-rounds/round.ts'
-import { writeRounds } from '../../lab/chaos-rounds/round-files.ts'
-import { withNeededSettings } from '../../lab/chaos-rounds/round-lab.ts'
-import { withRecoveryAdvice } from '../../lab/chaos-rounds/round-recovery.ts'
-import { timeoutFaultMs } from '../../lab/chaos-rounds/timeout-fault-length.ts'
-import { withTimeoutNotes } from '../../lab/chaos-rounds/timeout-note.ts'
-import type { SettingChange } from '../../lab/language/command-ast.ts'
-import { whyUnknownCheck } from '../../lab/language/lab-file/added-checks.ts'
+import { DEFAULT_ROUNDS } from '../../chaos/rounds/default-rounds.ts'
+import { extraFaultMsOf, followedBy, hunt, mayGoOn } from '../../chaos/rounds/hunt.ts'
+import { type RoundSpec, roundAsGiven } from '../../chaos/rounds/round.ts'
+import { writeRounds } from '../../chaos/rounds/round-files.ts'
+import { withNeededSettings } from '../../chaos/rounds/round-lab.ts'
+import { withRecoveryAdvice } from '../../chaos/rounds/round-recovery.ts'
+import { timeoutFaultMs } from '../../chaos/rounds/timeout-fault-length.ts'
+import { withTimeoutNotes } from '../../chaos/rounds/timeout-note.ts'
+import { labContext } from '../../lab/context/lab-file-context.ts'
 import { optionsFromSettings } from '../../lab/run/options-from-settings.ts'
-import { labContext } from '../../lab/suites/lab-loader.ts'
-import { UsageError } from '../../lab/usage-error.ts'
+import type { SettingChange } from '../../language/command-ast.ts'
+import { whyUnknownCheck } from '../../language/lab-file/added-checks.ts'
 import { isMachineMode, needsMachinesMessage, whyNotSimulated } from '../../protocol/machine-mode.ts'
 import type { Mode } from '../../protocol/mode.ts'
 import { NO_ACTIONS, type RoundChoices } from '../../protocol/mode-chaos.ts'
@@ -24,6 +23,7 @@ import { formatCiSlice } from '../../util/ci-slice.ts'
 import { exit } from '../../util/exit-code-table.ts'
 import { shellQuote } from '../../util/io/command-hint.ts'
 import { formatDuration, formatOpsRate } from '../../util/units.ts'
+import { UsageError } from '../../util/usage-error.ts'
 import type { CliContext } from '../context.ts'
 import { type ChaosFlags, ROUND_FLAGS } from '../flags/chaos-flags.ts'
 import { readAssignment } from '../flags/configuration-flags.ts'
@@ -99,7 +99,7 @@ export async function chaosCommand(context: CliContext, flags: ChaosFlags): Prom
     return shortLabs?.withCoverage(run) ?? run
   }
   const runSearch: RunCommandOptions['firstSuite'] = async (output, signal) => {
-    const { runSearchSuite } = await import('../../lab/chaos-search/search-suite.ts')
+    const { runSearchSuite } = await import('../../chaos/search/search-suite.ts')
     const { shard, patience, strict } = flags
     const reproduce = repeatCommand({ ...flags, check: [] }, { seed: String(first) }, 0) + shardFlag(flags)
     const onJudged = (): void => {
@@ -130,7 +130,7 @@ export async function chaosCommand(context: CliContext, flags: ChaosFlags): Prom
 
 /** For the rounds of a user's protocol. Where the simulator cannot tell what the protocol judges, the rounds' checks decide. */
 async function nothingJudgedWarner(spec: RoundSpec, signal: AbortSignal): Promise<Amendment> {
-  const { findEvidence, withNothingJudged } = await import('../../lab/chaos-rounds/protocol-evidence.ts')
+  const { findEvidence, withNothingJudged } = await import('../../chaos/rounds/protocol-evidence.ts')
   const evidence = await findEvidence(optionsFromSettings(spec.mode, withNeededSettings(spec)), signal)
   if (evidence === 'some') return (round) => round
   const ofProtocol = evidence === 'unknown' ? spec.mode.checks.map((check) => (typeof check === 'string' ? check : check.name)) : []

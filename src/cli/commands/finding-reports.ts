@@ -1,5 +1,5 @@
 /** Gives each distinct finding of `splitbrain chaos` its bug report as soon as its round has ended, and lists them at the end. */
-import { type DistinctFinding, Findings } from '../../lab/minimise/findings.ts'
+import { type DistinctFinding, Findings } from '../../chaos/minimise/findings.ts'
 import { holdRunFolder } from '../../lab/run/recording/run-folder.ts'
 import type { SuiteResult } from '../../report/result.ts'
 import { messageOf } from '../../util/error-message.ts'

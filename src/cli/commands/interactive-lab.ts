@@ -2,10 +2,10 @@
 
 import type { Command } from 'commander'
 import { emptyScene, type Scene } from '../../events/scene/scene.ts'
-import { allSettings, clusterSetupOf } from '../../lab/language/setting-parser.ts'
-import type { LabRequest } from '../../lab/open-lab.ts'
+import { allSettings, clusterSetupOf } from '../../language/setting-parser.ts'
 import { MODE_NAMES } from '../../modes/mode-table.ts'
 import type { Mode, Settings } from '../../protocol/mode.ts'
+import type { LabRequest } from '../../runner/open-lab.ts'
 import type { Computer } from '../../simulated-host/computer.ts'
 import type { LabPort } from '../../tui/session/lab-interface.ts'
 import { withTheme } from '../../tui/style/theme.ts'

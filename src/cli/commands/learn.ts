@@ -1,6 +1,6 @@
 /** `splitbrain learn`: lists the lessons with the user's progress, and suggests the next one. */
 import { learnAbout } from '../../course/lessons/learn-command.ts'
-import { UsageError } from '../../lab/usage-error.ts'
+import { UsageError } from '../../util/usage-error.ts'
 import { type CliContext, printLine } from '../context.ts'
 
 export function learnCommand({ env, stdout }: CliContext, topic: readonly string[] = [], isSimulated = false): number {

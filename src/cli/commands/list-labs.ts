@@ -1,6 +1,6 @@
 /** `splitbrain labs`: lists the bundled labs. */
 import { resolve } from 'node:path'
-import { bundledLabName, labsFolder } from '../../lab/suites/bundled-labs.ts'
+import { bundledLabName, labsFolder } from '../../runner/bundled-labs.ts'
 import { commandHint } from '../../util/io/command-hint.ts'
 import { type CliContext, printLine } from '../context.ts'
 import type { LabInfo } from '../lazy-modules.ts'

@@ -1,14 +1,14 @@
 /** `splitbrain new`: creates a starter lab, challenge, protocol or service file, or a copy of an exercise or of the example applications. */
 
-import { writeNewFile } from '../../course/scaffolding/create-without-overwrite.ts'
-import { newApplications, newFailovers } from '../../course/scaffolding/new-applications.ts'
-import { newChallengeLab } from '../../course/scaffolding/new-challenge-lab.ts'
-import { newExercise } from '../../course/scaffolding/new-exercise.ts'
-import { newProtocol } from '../../course/scaffolding/new-protocol.ts'
-import { newService } from '../../course/scaffolding/new-service.ts'
-import { UsageError } from '../../lab/usage-error.ts'
 import { isServicePath } from '../../modes/mode-path.ts'
+import { writeNewFile } from '../../scaffolding/create-without-overwrite.ts'
+import { newApplications, newFailovers } from '../../scaffolding/new-applications.ts'
+import { newChallengeLab } from '../../scaffolding/new-challenge-lab.ts'
+import { newExercise } from '../../scaffolding/new-exercise.ts'
+import { newProtocol } from '../../scaffolding/new-protocol.ts'
+import { newService } from '../../scaffolding/new-service.ts'
 import { commandHint, shellQuote } from '../../util/io/command-hint.ts'
+import { UsageError } from '../../util/usage-error.ts'
 import { type CliContext, printLines } from '../context.ts'
 import { markSimulated } from '../lazy-modules.ts'
 
@@ -52,7 +52,7 @@ export async function newCommand(context: CliContext, file: string, flags: NewFl
   if (autograder) {
     if (applications || service || protocol || exercise !== undefined)
       throw new UsageError('--autograder cannot be combined with --applications, --service, --protocol or --exercise')
-    printLines(context.stdout, await (await import('../../course/scaffolding/new-autograder.ts')).newAutograder(file, markSimulated))
+    printLines(context.stdout, await (await import('../../scaffolding/new-autograder.ts')).newAutograder(file, markSimulated))
     return 0
   }
   if (applications && (service || protocol || exercise !== undefined))

@@ -1,6 +1,7 @@
 /** `splitbrain play FILE`: steps through a lesson next to the live cluster. */
-import { UsageError } from '../../lab/usage-error.ts'
+
 import { commandHint, shellQuote } from '../../util/io/command-hint.ts'
+import { UsageError } from '../../util/usage-error.ts'
 import { type CliContext, usesScreenReader } from '../context.ts'
 import type { PlayFlags } from '../flags/screen-flags.ts'
 

@@ -2,12 +2,12 @@
 
 import { statSync } from 'node:fs'
 import { join, relative } from 'node:path'
-import { UsageError } from '../../lab/usage-error.ts'
 import type { SharingOptions } from '../../report/sharing/shared-view.ts'
 import { exit } from '../../util/exit-code-table.ts'
 import { EnvironmentFailure } from '../../util/io/environment-errors.ts'
 import { guardOutputs } from '../../util/io/output-guard.ts'
 import { outputKinds } from '../../util/io/output-kinds.ts'
+import { UsageError } from '../../util/usage-error.ts'
 import { type CliContext, printLine } from '../context.ts'
 
 export async function reportCommand(context: CliContext, run: string, out: string | null, sharing: SharingOptions): Promise<number> {

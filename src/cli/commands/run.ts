@@ -2,14 +2,9 @@
 
 import { appendFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { SettingChange } from '../../lab/language/command-ast.ts'
-import { isShrinkable } from '../../lab/minimise/violation.ts'
+import { isShrinkable } from '../../chaos/minimise/violation.ts'
 import { folderFlagFor, markAsLatest } from '../../lab/run/recording/run-folder.ts'
-import { shortLabPath } from '../../lab/suites/bundled-labs.ts'
-import { MAX_TEXT_BYTES } from '../../lab/suites/encoding-aware-file.ts'
-import { readFailedTests } from '../../lab/suites/failed-tests.ts'
-import type { RunLabsRequest } from '../../lab/suites/run-labs.ts'
-import { UsageError } from '../../lab/usage-error.ts'
+import type { SettingChange } from '../../language/command-ast.ts'
 import { emptyRun } from '../../report/empty-run.ts'
 import { combineExitCodes, exitOfRun, exitOfSuite } from '../../report/exit-codes.ts'
 import { githubAnnotations, githubStepSummary } from '../../report/formats/github-actions.ts'
@@ -20,12 +15,17 @@ import { formatVerdictTable, progressLines } from '../../report/formats/terminal
 import type { RunEvent, RunResult, SuiteResult } from '../../report/result.ts'
 import { runName } from '../../report/run-name.ts'
 import { sharedResult } from '../../report/sharing/shared-result.ts'
+import { shortLabPath } from '../../runner/bundled-labs.ts'
+import { MAX_TEXT_BYTES } from '../../runner/encoding-aware-file.ts'
+import { readFailedTests } from '../../runner/failed-tests.ts'
+import type { RunLabsRequest } from '../../runner/run-labs.ts'
 import { ciSliceOf } from '../../util/ci-slice.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { exit } from '../../util/exit-code-table.ts'
 import { commandHint, shellQuote } from '../../util/io/command-hint.ts'
 import { displayPath } from '../../util/io/user-script-files.ts'
 import { plural } from '../../util/plural.ts'
+import { UsageError } from '../../util/usage-error.ts'
 import { type CliContext, fitToTerminal, printLine, printLines, type TextOutput, withStopSignal } from '../context.ts'
 import { configurationOptions } from '../flags/configuration-flags.ts'
 import type { RunFlags } from '../flags/run-flags.ts'
@@ -234,7 +234,7 @@ async function applicationOf(flags: RunFlags): Promise<Pick<RunLabsRequest, 'app
     'pass-env': passEnv,
   })
   const overrides = [...given, ...settingsIn({ 'app-dir': app === undefined ? undefined : process.cwd() })]
-  const described = appFile === undefined ? [] : (await import('../../lab/suites/app-file.ts')).readAppFile(appFile)
+  const described = appFile === undefined ? [] : (await import('../../runner/app-file.ts')).readAppFile(appFile)
   return {
     appSettings: [...described, ...overrides.map((override) => ({ ...override, isOption: true }))],
     appFlags: [...settingsIn({ 'app-file': appFile }), ...given].map(({ name, value }) => ` --${name} ${shellQuote(value)}`).join(''),

@@ -87,7 +87,7 @@ async function runSim(context: CliContext, sim: Command, { settings, loadedMode,
     coverage: stageCoverage = false,
   } = flags.stage === undefined
     ? flags
-    : await (await import('../../course/marking/programs/sim-stage-setup.ts')).prepareStage(flags.mode, flags.stage, flags.key)
+    : await (await import('../../marking/programs/sim-stage-setup.ts')).prepareStage(flags.mode, flags.stage, flags.key)
   const defaultSeeds = (): string =>
     stageSeeds ??
     (minimise && scenario !== undefined ? '1' : undefined) ??

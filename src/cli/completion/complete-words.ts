@@ -1,6 +1,6 @@
 /** Completes the last word of a command line, from the definitions that parse it. */
 import type { Command, Option } from 'commander'
-import { allSettings } from '../../lab/language/setting-parser.ts'
+import { allSettings } from '../../language/setting-parser.ts'
 import { DEFAULT_MODE } from '../../modes/default-mode.ts'
 import { loadMode } from '../../modes/load-mode.ts'
 import { MODE_NAMES } from '../../modes/mode-table.ts'

@@ -1,6 +1,6 @@
 /** The answer to a request for completion, and the kinds of answer that several flags share. */
 import type { Command } from 'commander'
-import type { Setting } from '../../lab/language/setting-parser.ts'
+import type { Setting } from '../../language/setting-parser.ts'
 import type { ModeEntry } from '../../modes/mode-table.ts'
 import type { Mode } from '../../protocol/mode.ts'
 import { choicesOf } from '../flags/setting-flags.ts'

@@ -1,10 +1,10 @@
 /** Reads the tags and modes that labs declare. Unlike the lab's parser, it loads no protocol and accepts a lab with mistakes. */
 import { parse } from 'yaml'
-import { normalizeFrontMatter } from '../../lab/language/lab-file/front-matter-normalizer.ts'
-import { readMarkdown } from '../../lab/language/lab-file/lab-file-splitter.ts'
-import { resolveLabPath } from '../../lab/suites/bundled-labs.ts'
-import { readTextFile } from '../../lab/suites/encoding-aware-file.ts'
-import { findMarkdownFiles, pathKindOf } from '../../lab/suites/markdown-files.ts'
+import { normalizeFrontMatter } from '../../language/lab-file/front-matter-normalizer.ts'
+import { readMarkdown } from '../../language/lab-file/lab-file-splitter.ts'
+import { resolveLabPath } from '../../runner/bundled-labs.ts'
+import { readTextFile } from '../../runner/encoding-aware-file.ts'
+import { findMarkdownFiles, pathKindOf } from '../../runner/markdown-files.ts'
 import { attempt } from '../../util/attempt.ts'
 
 /** Returns the distinct items under a key of the front matter. `paths` are those of `splitbrain run`. */

@@ -1,9 +1,9 @@
 /** Completes the flags of `splitbrain run` whose values depend on the labs and modes that the command line names. */
 import { existsSync } from 'node:fs'
-import { allSettings, type Setting } from '../../lab/language/setting-parser.ts'
-import { labsFolder } from '../../lab/suites/bundled-labs.ts'
+import { allSettings, type Setting } from '../../language/setting-parser.ts'
 import { loadMode } from '../../modes/load-mode.ts'
 import { MODE_NAMES, modeTable } from '../../modes/mode-table.ts'
+import { labsFolder } from '../../runner/bundled-labs.ts'
 import { splitWords } from '../output/command-files.ts'
 import { type Completions, modeNames, oneOf, type Position, settingAssignments, withPrefix } from './completions.ts'
 import { declaredIn } from './lab-headers.ts'

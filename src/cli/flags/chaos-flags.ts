@@ -1,6 +1,6 @@
 /** Flags of `splitbrain chaos`. */
 import { Command, InvalidArgumentError } from 'commander'
-import { DEFAULT_ROUNDS, SHORT_LABS_PER_ROUND } from '../../lab/chaos-rounds/default-rounds.ts'
+import { DEFAULT_ROUNDS, SHORT_LABS_PER_ROUND } from '../../chaos/rounds/default-rounds.ts'
 import {
   FAILOVER_TIME_MS,
   FAULT_KINDS,

@@ -1,9 +1,9 @@
 /** Turns `--matrix`, `--mode`, `--set` and `--nodes` of `splitbrain run` into a part of its request. */
-import type { SettingChange } from '../../lab/language/command-ast.ts'
-import { type Configuration, parseMatrix } from '../../lab/language/lab-file/matrix.ts'
-import type { LabSelection } from '../../lab/suites/lab-loader.ts'
-import { UsageError } from '../../lab/usage-error.ts'
+import type { SettingChange } from '../../language/command-ast.ts'
+import { type Configuration, parseMatrix } from '../../language/lab-file/matrix.ts'
 import { isModePath } from '../../modes/mode-path.ts'
+import type { LabSelection } from '../../runner/lab-loader.ts'
+import { UsageError } from '../../util/usage-error.ts'
 import { modeFromFlag } from './mode-flag.ts'
 import type { RunFlags } from './run-flags.ts'
 

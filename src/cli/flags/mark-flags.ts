@@ -1,6 +1,6 @@
 /** Flags of `splitbrain mark`. They are separate from the command so that help and argument parsing do not load the marking code. */
 import { type Command, Option } from 'commander'
-import type { Platform } from '../../course/marking/submissions/platform-names.ts'
+import type { Platform } from '../../marking/submissions/platform-names.ts'
 import type { CiSlice } from '../../util/ci-slice.ts'
 import { integerParser, parseCiSliceFlag, parseJobCount, parsePatienceFlag, parseSeedCount } from './number-parsers.ts'
 import { addFolderFlag, addPassEnvFlag, addRealTimeFlag, type FolderFlag, type PassEnvFlag, type RealTimeFlag } from './shared-flags.ts'

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
-import { UsageError } from '../../lab/usage-error.ts'
 import { MODE_NAMES, modeWithSynonym, namesMode } from '../../modes/mode-table.ts'
 import type { Mode } from '../../protocol/mode.ts'
+import { UsageError } from '../../util/usage-error.ts'
 import { unknownWordMessage } from '../spelling-suggestions.ts'
 
 /** Loads the mode that `--mode` names. */

@@ -1,6 +1,6 @@
 /** Parsers for numeric flag values. Each throws commander's InvalidArgumentError for a bad value. */
 import { InvalidArgumentError } from 'commander'
-import { MAX_NODES } from '../../lab/language/setting-parser.ts'
+import { MAX_NODES } from '../../language/setting-parser.ts'
 import { ciSliceFromEnvironment } from '../../util/ci-environment.ts'
 import { type CiSlice, parseCiSlice } from '../../util/ci-slice.ts'
 import { MAX_SEED, MIN_SEED, parseSeed, parseSeedRange } from '../../util/seed-range.ts'

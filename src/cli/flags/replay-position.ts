@@ -1,6 +1,7 @@
 /** Parses and formats the value of `replay --at`. */
-import { UsageError } from '../../lab/usage-error.ts'
+
 import { formatRunTime } from '../../tui/draw/time-format.ts'
+import { UsageError } from '../../util/usage-error.ts'
 
 export type ReplayPosition = { readonly type: 'ns'; readonly ns: number } | { readonly type: 'broke' } | { readonly type: 'end' }
 

@@ -2,8 +2,8 @@
 
 import { existsSync } from 'node:fs'
 import { type Command, InvalidArgumentError, type Option } from 'commander'
-import type { SettingChange } from '../../lab/language/command-ast.ts'
-import { addsUp, checkSetting, type Setting } from '../../lab/language/setting-parser.ts'
+import type { SettingChange } from '../../language/command-ast.ts'
+import { addsUp, checkSetting, type Setting } from '../../language/setting-parser.ts'
 import { uniteNames } from '../../protocol/program-environment.ts'
 import { setFlag } from '../../util/io/command-hint.ts'
 import { unknownWordMessage } from '../spelling-suggestions.ts'

@@ -1,8 +1,8 @@
 /** The options of `splitbrain maelstrom test` and `analyze`. Their names and defaults are Maelstrom's. */
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import { CONSISTENCY_MODELS, DEFAULT_CONSISTENCY_MODEL } from '../../checkers/transactions/consistency-models.ts'
-import { challenges } from '../../lab/maelstrom/glomers-challenges.ts'
-import { NEMESIS_FAULTS, type NemesisFault } from '../../lab/maelstrom/test-options.ts'
+import { challenges } from '../../maelstrom/glomers-challenges.ts'
+import { NEMESIS_FAULTS, type NemesisFault } from '../../maelstrom/test-options.ts'
 import { LATENCY_DISTRIBUTIONS, TOPOLOGIES, WORKLOAD_NAMES } from '../../modes/maelstrom/settings.ts'
 import { MAX_SETTING_VALUE } from '../../protocol/setting-parsers.ts'
 import { integerParser, parseNodeCount, parseRepeatCount, parseSeedFlag } from '../flags/number-parsers.ts'

@@ -1,8 +1,8 @@
 /** Formats the result files of a command that has no result. */
 
-import { classroom50Result, releaseBody } from '../../course/marking/platforms/classroom50.ts'
-import { unfinishedFeedback } from '../../course/marking/platforms/feedback.ts'
-import { gradescopeResult } from '../../course/marking/platforms/gradescope.ts'
+import { classroom50Result, releaseBody } from '../../marking/platforms/classroom50.ts'
+import { unfinishedFeedback } from '../../marking/platforms/feedback.ts'
+import { gradescopeResult } from '../../marking/platforms/gradescope.ts'
 import { packageVersion } from '../../package.ts'
 import { RESULT_FORMAT } from '../../report/formats/json.ts'
 import { escapeXml } from '../../report/formats/junit.ts'

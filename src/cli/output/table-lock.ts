@@ -1,12 +1,12 @@
 /** Lets one command at a time write a table of marks. */
 import { existsSync, rmSync } from 'node:fs'
 import { basename, dirname } from 'node:path'
-import { UsageError } from '../../lab/usage-error.ts'
 import { attempt } from '../../util/attempt.ts'
 import { followLinks } from '../../util/io/atomic-write.ts'
 import { takeLock } from '../../util/io/lock-file.ts'
 import { makeFolder } from '../../util/io/make-folder.ts'
 import { isStoredFile } from '../../util/io/output-guard.ts'
+import { UsageError } from '../../util/usage-error.ts'
 
 /**
  * Runs `work` with the table locked, or throws UsageError if another command has it. The lock does not bind another machine, and a folder

@@ -5,8 +5,8 @@
 
 import { createHash } from 'node:crypto'
 import { dirname, join, resolve } from 'node:path'
-import { editedRows, readTotalsRows, type TotalsRow } from '../../course/marking/csv/totals-edits.ts'
-import { sanitiseLine } from '../../course/marking/mark-row.ts'
+import { editedRows, readTotalsRows, type TotalsRow } from '../../marking/csv/totals-edits.ts'
+import { sanitiseLine } from '../../marking/mark-row.ts'
 import { attempt } from '../../util/attempt.ts'
 import { exit } from '../../util/exit-code-table.ts'
 import { writeFileAtomically } from '../../util/io/atomic-write.ts'

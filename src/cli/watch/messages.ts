@@ -1,5 +1,5 @@
 /** What the watcher and the process of one run tell each other. All paths are absolute. */
-import type { SeededTest } from '../../lab/suites/failed-tests.ts'
+import type { SeededTest } from '../../runner/failed-tests.ts'
 
 /** The watcher writes a `RunRequest` as JSON to this descriptor of the run, and closes it. */
 export const REQUEST_FD = 3

@@ -1,12 +1,12 @@
 /** Finds the files that each lab or schedule depends on, and the tests that a change affects. */
 import { realpathSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
-import type { LabSource } from '../../lab/suites/lab-loader.ts'
-import type { Tests } from '../../lab/suites/test-loader.ts'
+import { hasApp } from '../../application/app-spec.ts'
+import type { CompiledProtocol } from '../../loader/compiled-protocol.ts'
 import { isServicePath } from '../../modes/mode-path.ts'
-import { hasApp } from '../../protocol/application/app-spec.ts'
 import type { Mode } from '../../protocol/mode.ts'
-import type { CompiledProtocol } from '../../user-protocol/loader/compiled-protocol.ts'
+import type { LabSource } from '../../runner/lab-loader.ts'
+import type { Tests } from '../../runner/test-loader.ts'
 import { attempt } from '../../util/attempt.ts'
 
 export interface TestDependencies {

@@ -5,9 +5,9 @@
 import { statSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { isSchedulePath } from '../../events/saved-steps.ts'
-import { isLabText } from '../../lab/language/lab-file/lab-file-parser.ts'
-import { readTextFile } from '../../lab/suites/encoding-aware-file.ts'
-import { findMarkdownFiles, isMarkdown, pathKindOf } from '../../lab/suites/markdown-files.ts'
+import { isLabText } from '../../language/lab-file/lab-file-parser.ts'
+import { readTextFile } from '../../runner/encoding-aware-file.ts'
+import { findMarkdownFiles, isMarkdown, pathKindOf } from '../../runner/markdown-files.ts'
 import { attempt } from '../../util/attempt.ts'
 import { rawPath } from '../../util/io/raw-paths.ts'
 

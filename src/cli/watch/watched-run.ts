@@ -2,10 +2,10 @@
 
 import { readFileSync, writeFileSync } from 'node:fs'
 import { resolve } from 'node:path'
-import type { SeededTest } from '../../lab/suites/failed-tests.ts'
 import { PASS_ENV } from '../../protocol/program-environment.ts'
 import { exitOfSuite } from '../../report/exit-codes.ts'
 import type { RunEvent } from '../../report/result.ts'
+import type { SeededTest } from '../../runner/failed-tests.ts'
 import { attempt } from '../../util/attempt.ts'
 import { exit } from '../../util/exit-code-table.ts'
 import { exitWithParent } from '../../util/io/exit-with-parent.ts'
@@ -46,7 +46,7 @@ function send(message: RunMessage): void {
 
 function withinScope(runLabs: CliModules['runLabs'], { scope, failures }: RunRequest): CliModules['runLabs'] {
   return async (request, report, signal) => {
-    const { loadTests } = await import('../../lab/suites/test-loader.ts')
+    const { loadTests } = await import('../../runner/test-loader.ts')
     const tests = dependenciesOf(await loadTests(request))
     for (const path of tests.flatMap(({ inputs }) => inputs)) noteInputFile(path)
     // What `--shard` and `--bin` mean depends on the whole selection, and `--app` is refused unless some lab can use it.

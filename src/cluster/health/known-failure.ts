@@ -1,5 +1,5 @@
 /** Finds a failure that the lab knows of without asking anyone, because it has injected it or has seen a process end. */
-import { isAppCopy } from '../../protocol/application/app-spec.ts'
+import { isAppCopy } from '../../application/app-spec.ts'
 import { abbreviateIds, isHelper } from '../../protocol/endpoint-ids.ts'
 import { describeLiars } from '../../protocol/lying-nodes.ts'
 import type { EndpointId } from '../../protocol/machine.ts'

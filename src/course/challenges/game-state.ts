@@ -1,5 +1,5 @@
-import type { Goal, Move, RepairResult } from '../../lab/challenge/result-types.ts'
-import type { Challenge } from '../../lab/language/lab-file/lab-file-types.ts'
+import type { Challenge } from '../../language/lab-file/lab-file-types.ts'
+import type { Goal, Move, RepairResult } from '../../runner/challenge/result-types.ts'
 
 /** The immutable state of a challenge that is being played. */
 export interface GameState {

@@ -1,11 +1,11 @@
 /** The sentences of a challenge, which the terminal and the page share. */
 
-import { describeTest } from '../../lab/challenge/repair.ts'
-import type { Move, RepairCost, RepairResult } from '../../lab/challenge/result-types.ts'
-import { formatAnswer } from '../../lab/language/answers/answer-format.ts'
-import { lineOf } from '../../lab/language/challenge/challenge-rules.ts'
-import { answerFormatOf, isClientCommand } from '../../lab/language/command-classification.ts'
-import type { LabPart } from '../../lab/language/lab-file/lab-file-types.ts'
+import { formatAnswer } from '../../language/answers/answer-format.ts'
+import { lineOf } from '../../language/challenge/challenge-rules.ts'
+import { answerFormatOf, isClientCommand } from '../../language/command-classification.ts'
+import type { LabPart } from '../../language/lab-file/lab-file-types.ts'
+import { describeTest } from '../../runner/challenge/repair.ts'
+import type { Move, RepairCost, RepairResult } from '../../runner/challenge/result-types.ts'
 import { plural } from '../../util/plural.ts'
 import { formatDuration } from '../../util/units.ts'
 import { capitalise, shortAnswerOf } from '../lessons/player/step-display.ts'

@@ -1,5 +1,5 @@
 /** Decides which one of the repairs that a student has tried is handed in. The screen, a saved attack and `mark` all ask here. */
-import type { RepairResult } from '../../lab/challenge/result-types.ts'
+import type { RepairResult } from '../../runner/challenge/result-types.ts'
 
 /** Returns the latest try that stopped the student's attack and kept the system serving, or else the latest try. */
 export function choiceOf(tries: readonly RepairResult[]): RepairResult | undefined {

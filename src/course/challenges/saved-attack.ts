@@ -1,9 +1,10 @@
 /** Writes a student's attack as an ordinary lab. `run` plays it on real processes, and `mark` reads the moves and the repair from it. */
-import type { Move, RepairResult } from '../../lab/challenge/result-types.ts'
-import { lineOf } from '../../lab/language/challenge/challenge-rules.ts'
-import { DEFAULT_LIMIT_MS } from '../../lab/language/lab-file/front-matter.ts'
-import type { LabStep } from '../../lab/language/lab-file/lab-file-types.ts'
-import { frontMatter, type SessionToSave } from '../../lab/language/lab-file/session-export.ts'
+
+import { lineOf } from '../../language/challenge/challenge-rules.ts'
+import { DEFAULT_LIMIT_MS } from '../../language/lab-file/front-matter.ts'
+import type { LabStep } from '../../language/lab-file/lab-file-types.ts'
+import { frontMatter, type SessionToSave } from '../../language/lab-file/session-export.ts'
+import type { Move, RepairResult } from '../../runner/challenge/result-types.ts'
 import { formatDuration } from '../../util/units.ts'
 import { type GameState, hasSeenSolution } from './game-state.ts'
 import { choiceOf, triedNames } from './repair-choice.ts'

@@ -1,5 +1,5 @@
 /** Glossary of distributed-systems terms that apply in every mode. Each has a definition, an example and a lesson that demonstrates it. */
-import { type CourseTerm, findTerm } from '../../lab/language/glossary-entry.ts'
+import { type CourseTerm, findTerm } from '../../language/glossary-entry.ts'
 
 const TRANSACTION_COMMIT = {
   means: 'a transaction or a log entry is committed when it is final and can no longer be undone',

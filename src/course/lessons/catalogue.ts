@@ -2,15 +2,15 @@
 
 import { existsSync, readFileSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'
-import { statedBestOf } from '../../lab/language/challenge/rules-parser.ts'
-import { nearestWord } from '../../lab/language/spelling-suggestions.ts'
-import { bundledLabName, labsFolder, resolveLabPath } from '../../lab/suites/bundled-labs.ts'
-import { type LabSource, loadLabs } from '../../lab/suites/lab-loader.ts'
-import { type CourseWeek, lessonNames, movedLessons, readCourseWeeks, themeTitles } from '../../lab/suites/lesson-index.ts'
-import { UsageError } from '../../lab/usage-error.ts'
+import { statedBestOf } from '../../language/challenge/rules-parser.ts'
+import { nearestWord } from '../../language/spelling-suggestions.ts'
+import { bundledLabName, labsFolder, resolveLabPath } from '../../runner/bundled-labs.ts'
+import { type LabSource, loadLabs } from '../../runner/lab-loader.ts'
+import { type CourseWeek, lessonNames, movedLessons, readCourseWeeks, themeTitles } from '../../runner/lesson-index.ts'
 import { commandHint } from '../../util/io/command-hint.ts'
 import { EnvironmentFailure } from '../../util/io/environment-errors.ts'
 import { plural } from '../../util/plural.ts'
+import { UsageError } from '../../util/usage-error.ts'
 import { estimateLessonMs } from './duration-estimates.ts'
 import { isOfTheme, isOfWeek } from './lesson-lookup.ts'
 import { type ListedPath, pathsOf, suggestedOrder } from './paths.ts'
@@ -149,7 +149,7 @@ async function checkServersOf(source: LabSource): Promise<void> {
   if (labRun === undefined || source.protocols === undefined) return
   // These imports load the whole lab, which the list of lessons does not need.
   const [{ runOptionsForLab }, { checkServersInstalled }] = await Promise.all([
-    import('../../lab/suites/run-labs.ts'),
+    import('../../runner/run-labs.ts'),
     import('../../drivers/registry.ts'),
   ])
   await checkServersInstalled(runOptionsForLab({ source, labRun }, { seed: null, patience: 1 }))

@@ -1,9 +1,9 @@
 /** Estimates how long a lesson and each of its command blocks take, without running them. */
-import type { ParsedCommand } from '../../lab/language/command-ast.ts'
-import { innermostCommand } from '../../lab/language/command-classification.ts'
-import { type MarkdownPiece, readMarkdown, readSteps } from '../../lab/language/lab-file/lab-file-splitter.ts'
-import type { LabBlock } from '../../lab/language/lab-file/lab-file-types.ts'
-import { DEFAULT_WITHIN_MS } from '../../lab/language/parser/expectation-parser.ts'
+import type { ParsedCommand } from '../../language/command-ast.ts'
+import { innermostCommand } from '../../language/command-classification.ts'
+import { type MarkdownPiece, readMarkdown, readSteps } from '../../language/lab-file/lab-file-splitter.ts'
+import type { LabBlock } from '../../language/lab-file/lab-file-types.ts'
+import { DEFAULT_WITHIN_MS } from '../../language/parser/expectation-parser.ts'
 import { unreachable } from '../../protocol/assert.ts'
 
 /** The pause between two commands, so that the student sees each cause before its effect. */

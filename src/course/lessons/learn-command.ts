@@ -1,7 +1,7 @@
 /** Produces the output of `learn`: the lessons and the user's progress. */
-import type { CourseOverview } from '../../lab/injected-services.ts'
-import { NO_LESSON } from '../../lab/language/glossary-entry.ts'
-import { allDefinitions } from '../../lab/language/screen-glossary.ts'
+import type { CourseOverview } from '../../lab/run/injected-services.ts'
+import { NO_LESSON } from '../../language/glossary-entry.ts'
+import { allDefinitions } from '../../language/screen-glossary.ts'
 import { modes } from '../../modes/core-modes.ts'
 import { stateFolder } from '../../util/io/state-folder.ts'
 import { findCourseTerm } from '../glossary/course-terms.ts'

@@ -1,12 +1,12 @@
 /** Builds a `Lesson` from a parsed lab file, and derives the student's saved progress from the lesson player's state. */
 
 import { resolve } from 'node:path'
-import type { LabRun } from '../../lab/language/lab-file/lab-file-types.ts'
-import { nearestWord } from '../../lab/language/spelling-suggestions.ts'
-import { bundledLabName } from '../../lab/suites/bundled-labs.ts'
-import type { LabSource } from '../../lab/suites/lab-loader.ts'
-import { UsageError } from '../../lab/usage-error.ts'
+import type { LabRun } from '../../language/lab-file/lab-file-types.ts'
+import { nearestWord } from '../../language/spelling-suggestions.ts'
+import { bundledLabName } from '../../runner/bundled-labs.ts'
+import type { LabSource } from '../../runner/lab-loader.ts'
 import { shellQuote } from '../../util/io/command-hint.ts'
+import { UsageError } from '../../util/usage-error.ts'
 import { type GameState, hasSeenSolution, roundOf } from '../challenges/game-state.ts'
 import { estimateBlockMs } from './duration-estimates.ts'
 import { predictionScore } from './player/questions.ts'

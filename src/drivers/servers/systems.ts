@@ -1,5 +1,5 @@
 /** The table of real servers. Each system is loaded on demand. */
-import type { Store } from '../../protocol/application/stores.ts'
+import type { Store } from '../../application/stores.ts'
 import type { CreateSystem } from './types.ts'
 
 type LoadSystem = () => Promise<CreateSystem>

@@ -9,7 +9,7 @@ import type { ConnectionObserver, ServerSide } from '../../network/tcp/relayed-c
 import type { LastSender } from '../../network/tcp/tcp-relay.ts'
 import type { EndpointId, MachineEvent, Operation, OperationResult } from '../../protocol/machine.ts'
 import type { Mode, Settings } from '../../protocol/mode.ts'
-import type { Secrets } from '../../util/secrets.ts'
+import type { Secrets } from '../../secrets/secrets.ts'
 import type { Operator } from '../operator.ts'
 
 export interface Address {

@@ -1,19 +1,19 @@
 /** Executes `act`: runs an action of the service file. */
 
 import type { ActionRequest, Operator } from '../../drivers/operator.ts'
+import type { ActCommand } from '../../language/command-ast.ts'
+import { commandParts, printCommand } from '../../language/command-parts.ts'
+import { quoteIfNeeded } from '../../language/parser/tokenizer.ts'
 import { assert } from '../../protocol/assert.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import { MAX_ACTION_NUMBER } from '../../protocol/mode-chaos.ts'
 import { quotation } from '../../util/quotation.ts'
-import type { ActCommand } from '../language/command-ast.ts'
-import { commandParts, printCommand } from '../language/command-parts.ts'
-import { quoteIfNeeded } from '../language/parser/tokenizer.ts'
+import { leadersOf } from '../context/cluster-roles.ts'
+import { type CommandScope, resolveOneNode } from '../context/command-context.ts'
+import { type CommandOutcome, fail, ok, Refusal, unknown, value } from '../run/command-outcome.ts'
 import type { Run } from '../run/run.ts'
 import { FIRST_CLIENT } from '../run/run-options.ts'
 import { busyKey } from './busy-keys.ts'
-import { leadersOf } from './chaos/auto/cluster-roles.ts'
-import { type CommandScope, resolveOneNode } from './command-context.ts'
-import { type CommandOutcome, fail, ok, Refusal, unknown, value } from './command-outcome.ts'
 import { missingProgramField } from './exec-command.ts'
 
 /** Chaos runs hundreds of actions, and the record keeps the answer of each. */

@@ -1,18 +1,18 @@
 /** Executes `let`, `expect`, `always`, `mark` and `set`. */
 
-import { waitUntilReady } from '../cluster-readiness.ts'
+import type { AssertionCommand, Expectation, SettingChange } from '../../language/command-ast.ts'
+import { waitUntilReady } from '../context/cluster-readiness.ts'
+import { type CommandScope, resolveNodes } from '../context/command-context.ts'
 import { noteExpectedFailures } from '../exercised/asserted-failure.ts'
 import { warnIfNothingCounted } from '../exercised/counter-warnings.ts'
-import { warnIfCountedEarlier, warnIfNoOperation } from '../exercised/stale-evidence.ts'
-import { warnIfOnlyPredicted } from '../exercised/unconfirmed-health.ts'
 import type { AlwaysMonitor } from '../expect/always-monitor.ts'
 import { createFactReader } from '../expect/fact-reader.ts'
 import { holdsIn } from '../expect/health-expectation.ts'
 import { omissionToStore } from '../expect/omission.ts'
 import { expectOfEndedRequests } from '../expect/open-requests.ts'
-import type { AssertionCommand, Expectation, SettingChange } from '../language/command-ast.ts'
-import { type CommandScope, resolveNodes } from './command-context.ts'
-import { type CommandOutcome, ok, Refusal } from './command-outcome.ts'
+import { warnIfCountedEarlier, warnIfNoOperation } from '../expect/warnings/stale-evidence.ts'
+import { warnIfOnlyPredicted } from '../expect/warnings/unconfirmed-health.ts'
+import { type CommandOutcome, ok, Refusal } from '../run/command-outcome.ts'
 
 export async function executeAssertion(scope: CommandScope, command: AssertionCommand, always: AlwaysMonitor): Promise<CommandOutcome> {
   const { run, session } = scope

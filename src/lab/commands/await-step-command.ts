@@ -1,6 +1,7 @@
 /** Executes `await log` and `await traffic`, which time a fault by a step of the servers. */
 
 import type { ServerLogLine, ServerProgress } from '../../drivers/driver.ts'
+import type { AwaitStepCommand } from '../../language/command-ast.ts'
 import { assert } from '../../protocol/assert.ts'
 import type { ReadonlyTrail, TimedEntry } from '../../util/event-trail.ts'
 import { LinkedAbortSignal } from '../../util/io/linked-abort-signal.ts'
@@ -10,10 +11,9 @@ import { quotation } from '../../util/quotation.ts'
 import { quote } from '../../util/quoted-text.ts'
 import { ellipsize, printable } from '../../util/text-width.ts'
 import { formatDuration } from '../../util/units.ts'
-import type { AwaitStepCommand } from '../language/command-ast.ts'
+import { type CommandScope, resolveNodes, resolveOneNode } from '../context/command-context.ts'
+import { type CommandOutcome, fail, ok, Refusal } from '../run/command-outcome.ts'
 import type { Run } from '../run/run.ts'
-import { type CommandScope, resolveNodes, resolveOneNode } from './command-context.ts'
-import { type CommandOutcome, fail, ok, Refusal } from './command-outcome.ts'
 
 const MAX_QUOTED_CHARACTERS = 200
 

@@ -1,16 +1,17 @@
 /** Executes `exec`: runs a shell line as a client of real servers, and answers with its output. */
+
+import type { ExecCommand } from '../../language/command-ast.ts'
+import { execRefusal } from '../../language/commands/exec-syntax.ts'
 import { spelledNames } from '../../protocol/program-environment.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { describeExit } from '../../util/io/exit-status.ts'
 import { LinkedAbortSignal } from '../../util/io/linked-abort-signal.ts'
 import { quotedLine } from '../../util/quotation.ts'
 import { formatDuration } from '../../util/units.ts'
-import type { LabPort } from '../lab-interface.ts'
-import type { ExecCommand } from '../language/command-ast.ts'
-import { execRefusal } from '../language/commands/exec-syntax.ts'
+import type { CommandScope } from '../context/command-context.ts'
+import { type CommandOutcome, fail, ok, refused, unknown, value } from '../run/command-outcome.ts'
 import { FIRST_CLIENT } from '../run/run-options.ts'
-import type { CommandScope } from './command-context.ts'
-import { type CommandOutcome, fail, ok, refused, unknown, value } from './command-outcome.ts'
+import type { LabPort } from './lab-interface.ts'
 
 /** The shell's exit codes for a program that it cannot start (POSIX, section 2.8.2), and what the user can do. */
 const START_FAILURES: ReadonlyMap<number | null, string> = new Map([

@@ -1,13 +1,14 @@
 /** Executes `keys`: looks up each key of the history in the nodes' own copies, without a client operation. */
+
+import { quoteIfNeeded } from '../../language/parser/tokenizer.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import { usesProtocolApi } from '../../protocol/machine-mode.ts'
 import { plural } from '../../util/plural.ts'
 import { tableLines } from '../../util/text-table.ts'
+import type { CommandScope } from '../context/command-context.ts'
 import { peekLocalCopy } from '../expect/fact-reader.ts'
-import { newestKeys } from '../expect/history-queries.ts'
-import { quoteIfNeeded } from '../language/parser/tokenizer.ts'
-import type { CommandScope } from './command-context.ts'
-import { type CommandOutcome, refused, report } from './command-outcome.ts'
+import { type CommandOutcome, refused, report } from '../run/command-outcome.ts'
+import { newestKeys } from '../run/history-queries.ts'
 
 /** Each key costs one query to every node, and a load may write millions of keys. */
 const MAX_LISTED_KEYS = 50

@@ -1,15 +1,15 @@
 /** Executes a mode's commands, other than its data operations. */
 
+import { type ReplySource, runsUserCode } from '../../language/answers/failure-reason-rewording.ts'
+import type { ModeCommand } from '../../language/command-ast.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import { type ActionResult, findModeCommand } from '../../protocol/mode-commands.ts'
 import type { JsonObject } from '../../util/exact-json.ts'
 import { perComputer } from '../../util/per-computer.ts'
-import { type ReplySource, runsUserCode } from '../language/answers/failure-reason-rewording.ts'
-import type { ModeCommand } from '../language/command-ast.ts'
+import { abortableDelay, type CommandScope, resolveArguments, resolveOneNode } from '../context/command-context.ts'
 import { clusterPortOf } from '../run/cluster-inspector.ts'
+import { type CommandOutcome, fail, Refusal, refused, unknown, value } from '../run/command-outcome.ts'
 import { withoutStallReport } from '../run/host/stall-detector.ts'
-import { abortableDelay, type CommandScope, resolveArguments, resolveOneNode } from './command-context.ts'
-import { type CommandOutcome, fail, Refusal, refused, unknown, value } from './command-outcome.ts'
 import { executeAdministration } from './membership/mode-admin-commands.ts'
 
 const ACTION_TIMEOUT_MS = 10_000

@@ -1,13 +1,13 @@
 /** Turns a lab's session into the text of a lab file, for `save` and for the page's download. */
 import { dirname, relative } from 'node:path'
+import { formatAnswer } from '../../language/answers/answer-format.ts'
+import { commandNameOfLine } from '../../language/command-classification.ts'
+import type { SaveResult, SessionToSave, TranscriptEntry } from '../../language/lab-file/session-export.ts'
 import type { Mode } from '../../protocol/mode.ts'
-import type { LabPort } from '../lab-interface.ts'
-import { formatAnswer } from '../language/answers/answer-format.ts'
-import { commandNameOfLine } from '../language/command-classification.ts'
-import type { SaveResult, SessionToSave, TranscriptEntry } from '../language/lab-file/session-export.ts'
 import { labComputer } from '../run/host/lab-computer.ts'
 import { mapPaths } from '../run/options-from-settings.ts'
-import type { TranscriptLine } from '../session.ts'
+import type { TranscriptLine } from '../session/session.ts'
+import type { LabPort } from './lab-interface.ts'
 
 /** A session at one moment. It stays valid while the session goes on. */
 export interface SavableSession extends Pick<LabPort, 'setup'> {
@@ -38,8 +38,8 @@ export async function labTextOf(savable: SavableSession, file: string, closing?:
   const session = closing === undefined ? given : withClosingLines(given, closing)
   // The parsers of lab files, Markdown and YAML are imported on first use, to keep start-up short.
   const [{ saveLab }, { labContext }] = await Promise.all([
-    import('../language/lab-file/session-export.ts'),
-    import('../suites/lab-loader.ts'),
+    import('../../language/lab-file/session-export.ts'),
+    import('../context/lab-file-context.ts'),
   ])
   return saveLab(withPathsFrom(file, mode, session), { ...labContext, protocolAt: () => mode })
 }

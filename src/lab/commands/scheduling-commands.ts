@@ -1,19 +1,19 @@
 /** Executes the scheduling commands `wait`, `at`, `after`, `every` and `await`, and `speed`. */
 
+import { formatAnswer } from '../../language/answers/answer-format.ts'
+import type { ParsedCommand, TimeCommand } from '../../language/command-ast.ts'
+import { answerFormatOf, isClientCommand } from '../../language/command-classification.ts'
+import { hasEffect } from '../../language/command-effect.ts'
+import { builtInName } from '../../language/commands/command-table.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { LinkedAbortSignal } from '../../util/io/linked-abort-signal.ts'
 import { formatSpeed } from '../../util/lab-time.ts'
-import type { BackgroundTask } from '../exercised/background-work.ts'
-import { formatAnswer } from '../language/answers/answer-format.ts'
-import type { ParsedCommand, TimeCommand } from '../language/command-ast.ts'
-import { answerFormatOf, isClientCommand } from '../language/command-classification.ts'
-import { hasEffect } from '../language/command-effect.ts'
-import { builtInName } from '../language/commands/command-table.ts'
+import { changeKindOf, scheduleChange } from '../context/changes.ts'
+import type { CommandScope } from '../context/command-context.ts'
 import type { Repetition } from '../run/clients/request-log.ts'
+import { type CommandOutcome, fail, ok, refused, value } from '../run/command-outcome.ts'
 import type { Run } from '../run/run.ts'
-import { changeKindOf, scheduleChange } from './changes.ts'
-import type { CommandScope } from './command-context.ts'
-import { type CommandOutcome, fail, ok, refused, value } from './command-outcome.ts'
+import type { BackgroundTask } from '../session/background-work.ts'
 import { clientOfCommand } from './transactions/open-transactions.ts'
 
 type AfterCommand = Extract<TimeCommand, { name: 'at' | 'after' }> & Pick<ParsedCommand, 'text'>

@@ -1,10 +1,11 @@
 /** Executes the commands whose record has their execution. */
+
+import type { SelfContainedCall, SetExpr } from '../../language/command-ast.ts'
+import { SELF_CONTAINED_COMMANDS } from '../../language/commands/command-table.ts'
+import type { SelfContainedCommand } from '../../language/commands/self-contained-command.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
-import type { SelfContainedCall, SetExpr } from '../language/command-ast.ts'
-import { SELF_CONTAINED_COMMANDS } from '../language/commands/command-table.ts'
-import type { SelfContainedCommand } from '../language/commands/self-contained-command.ts'
-import { type CommandScope, resolveNodes } from './command-context.ts'
-import type { CommandOutcome } from './command-outcome.ts'
+import { type CommandScope, resolveNodes } from '../context/command-context.ts'
+import type { CommandOutcome } from '../run/command-outcome.ts'
 
 /** All that such a command may use. */
 interface CommandLab extends CommandScope {

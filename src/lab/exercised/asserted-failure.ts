@@ -1,8 +1,9 @@
 /** Recognizes the assertions with which a lab says that its operations do not succeed. */
-import type { CommandScope } from '../commands/command-context.ts'
+
+import type { Expectation } from '../../language/command-ast.ts'
+import type { CommandScope } from '../context/command-context.ts'
 import { counterClaimOf, FAILURE_COUNTERS, SUCCESS_COUNTERS } from '../expect/counter-claims.ts'
-import type { Expectation } from '../language/command-ast.ts'
-import type { Session } from '../session.ts'
+import type { Session } from '../session/session.ts'
 
 /** Call after a claim has passed. */
 export function noteExpectedFailures({ run, session }: CommandScope, expectation: Expectation): void {

@@ -1,9 +1,9 @@
 /** Reduces the events of `chaos start faults=auto` to the kinds of fault that it has tried. */
 
+import type { LabEvent } from '../../language/answer-types.ts'
 import { type ChaosCoverage, joinActions, joinByKind } from '../../report/exercised.ts'
 import type { LabWarning } from '../../report/warning.ts'
 import { plural } from '../../util/plural.ts'
-import type { LabEvent } from '../answer-types.ts'
 
 /** An event of the type `chaos` has one of these fields, with its companion. */
 interface ChaosEvent extends Partial<Pick<ChaosCoverage, 'excluded' | 'onRequest'>> {

@@ -1,8 +1,9 @@
 /** Warns about a limit on a counter, such as `failed-ops = 0`, that has held because the counter had nothing to count. */
-import type { CommandScope } from '../commands/command-context.ts'
+
+import type { Expectation } from '../../language/command-ast.ts'
+import type { CommandScope } from '../context/command-context.ts'
 import { counterClaimOf, OPERATION_COUNTERS } from '../expect/counter-claims.ts'
-import { hasInvocation } from '../expect/history-queries.ts'
-import type { Expectation } from '../language/command-ast.ts'
+import { hasInvocation } from '../run/history-queries.ts'
 
 /** `isFirst` says that the lab has neither done anything nor waited since the counters started. */
 export function warnIfNothingCounted(scope: CommandScope, expectation: Expectation, isFirst: boolean): void {

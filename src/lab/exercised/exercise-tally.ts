@@ -1,8 +1,8 @@
 /** Counts the faults that struck, and the operations that succeeded before, during and after them, over all clusters of a lab. */
 import { isSyntheticAt } from '../../history/earlier-run-writes.ts'
+import type { LabEvent } from '../../language/answer-types.ts'
 import type { ChaosCoverage, Exercised, StruckFault } from '../../report/exercised.ts'
-import type { LabEvent } from '../answer-types.ts'
-import type { CommandAuthor } from '../commands/command-context.ts'
+import type { CommandAuthor } from '../context/command-context.ts'
 import type { Run } from '../run/run.ts'
 import { coverageAfter } from './chaos-coverage.ts'
 

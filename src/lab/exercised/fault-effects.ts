@@ -4,9 +4,9 @@ import { FAULT_RULES, type FaultRule, isRuleActive, type TouchCounts } from '../
 import { isUserClient } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { ClockFault, DiskFault } from '../../runtime/process/ipc-messages.ts'
-import { hasInvocation } from '../expect/history-queries.ts'
+import type { FaultEffect } from '../run/fault-watch.ts'
+import { hasInvocation } from '../run/history-queries.ts'
 import type { Run } from '../run/run.ts'
-import type { FaultEffect } from './fault-watch.ts'
 
 export const NETWORK_ADVICE = 'affected no message, or ended at once. While it lasts, send requests over its links or add a "wait"'
 export const DISK_ADVICE = 'met no write. While it lasts, send a write that this disk must store'

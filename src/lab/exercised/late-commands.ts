@@ -1,7 +1,8 @@
 /** Finds each `at` whose time the waits before it have already passed. */
+
+import type { LabBlock } from '../../language/lab-file/lab-file-types.ts'
 import type { LabNote } from '../../report/warning.ts'
 import { formatDuration } from '../../util/units.ts'
-import type { LabBlock } from '../language/lab-file/lab-file-types.ts'
 
 export function lateCommandNotes({ steps }: LabBlock): LabNote[] {
   const notes: LabNote[] = []

@@ -2,7 +2,7 @@
 import type { Verdict } from '../../checkers/checker.ts'
 import { STRICTEST_CHECK } from '../../checkers/transactions/recorded/check-specs.ts'
 import type { Run } from '../run/run.ts'
-import { judgeUnrecorded } from './checks/check-runner.ts'
+import { judgeUnrecorded } from './check-runner.ts'
 
 export interface AnomalyReading {
   readonly names: readonly string[]

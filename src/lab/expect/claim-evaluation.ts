@@ -1,5 +1,5 @@
 import type { ClusterInspector } from '../../protocol/mode.ts'
-import type { OmittedRequests } from './omission-types.ts'
+import type { OmittedRequests } from '../session/omission-types.ts'
 
 /** `earlier` is as in `FactReader`. */
 export type ClaimEvaluator = (earlier?: ClusterInspector) => Promise<ClaimEvaluation>

@@ -1,9 +1,10 @@
 /** Measures the clock offset between two processes with NTP-style round trips. */
+
+import type { SetExpr } from '../../language/command-ast.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { OffsetSample } from '../../runtime/node/clock-offset-probe.ts'
-import { abortableDelay, type CommandScope, resolveOneNode } from '../commands/command-context.ts'
-import { Refusal } from '../commands/command-outcome.ts'
-import type { SetExpr } from '../language/command-ast.ts'
+import { abortableDelay, type CommandScope, resolveOneNode } from '../context/command-context.ts'
+import { Refusal } from '../run/command-outcome.ts'
 
 /** Number of round trips. The fastest one is used, because it has the smallest error bound. */
 const SAMPLE_COUNT = 8

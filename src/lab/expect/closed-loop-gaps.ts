@@ -8,9 +8,9 @@ import { isUserClient } from '../../protocol/endpoint-ids.ts'
 import type { Span } from '../../report/stalls.ts'
 import { percentile } from '../../util/percentile.ts'
 import { MAX_OVERDUE_NS } from '../../workload/load/backlog.ts'
+import { firstIndexSince, isServedAt } from '../run/history-queries.ts'
 import type { Run } from '../run/run.ts'
 import type { Wait } from './due-waits.ts'
-import { firstIndexSince, isServedAt } from './history-queries.ts'
 
 /** The shortest outage in a run with faults. In one without, a pause shorter than `RESPONSE_DEADLINE_NS` is taken for the machine's. */
 const MIN_OUTAGE_NS = 100e6

@@ -1,11 +1,12 @@
 /** Classifies the comparisons of counters, which start from zero in each block and after `mark`. */
-import type { CommandScope } from '../commands/command-context.ts'
-import { variableValue } from '../commands/subject-reader.ts'
-import type { Expectation, Operand } from '../language/command-ast.ts'
-import { compareValues } from '../language/value-comparison.ts'
+
+import type { Expectation, Operand } from '../../language/command-ast.ts'
+import { compareValues } from '../../language/value-comparison.ts'
+import type { CommandScope } from '../context/command-context.ts'
+import { variableValue } from '../context/subject-reader.ts'
 import type { EarlierState } from '../run/change-log.ts'
-import type { Session } from '../session.ts'
-import { countOperations } from './history-queries.ts'
+import { countOperations } from '../run/history-queries.ts'
+import type { Session } from '../session/session.ts'
 
 export interface CounterClaim {
   readonly counter: string

@@ -4,7 +4,7 @@ import { isUserClient } from '../../protocol/endpoint-ids.ts'
 import { addToGroup } from '../../util/group-by.ts'
 import { MAX_OVERDUE_NS, type UnsentRequests } from '../../workload/load/backlog.ts'
 import type { LoadSchedule } from '../run/clients/load-schedule.ts'
-import { isServedAt, scanOperations } from './history-queries.ts'
+import { isServedAt, scanOperations } from '../run/history-queries.ts'
 
 /** The least time that a request gets before it counts as never served. See `allowanceNs`. */
 const MIN_ALLOWANCE_NS = 250e6

@@ -1,22 +1,22 @@
 /** The one rule of `expect` after a change: a claim that already held before it is watched until the change has had its effect. */
 
 import { isWorse } from '../../cluster/health/health-rules.ts'
+import type { Expectation } from '../../language/command-ast.ts'
 import { leaderLabelsOf } from '../../protocol/leader-labels.ts'
 import { INVARIANTS_CHECK } from '../../protocol/mode-checks.ts'
 import { DEFAULT_OPERATION_TIMEOUT_MS } from '../../protocol/time.ts'
 import { formatDuration } from '../../util/units.ts'
-import { isUnnoticed } from '../commands/changes.ts'
-import { abortableDelay, type CommandScope, noteAddedWait } from '../commands/command-context.ts'
-import type { CommandOutcome } from '../commands/command-outcome.ts'
-import { withReportedNote } from '../commands/reported-note.ts'
-import { warnOfStaleEvidence } from '../exercised/stale-evidence.ts'
-import type { Expectation } from '../language/command-ast.ts'
+import { isUnnoticed } from '../context/changes.ts'
+import { abortableDelay, type CommandScope, noteAddedWait } from '../context/command-context.ts'
+import { withReportedNote } from '../context/reported-note.ts'
 import { type Change, type ChangeKind, isDisturbance } from '../run/change-log.ts'
+import type { CommandOutcome } from '../run/command-outcome.ts'
+import { effectTimeMs, longestTimeoutMs, unawaitedTimeoutOf } from '../run/effect-time.ts'
 import { addedWaitLimitOf, type WaitLimit } from '../run/lab-timers.ts'
 import { counterClaimOf, FAILURE_COUNTERS, holdsForCount } from './counter-claims.ts'
-import { effectTimeMs, longestTimeoutMs, unawaitedTimeoutOf } from './effect-time.ts'
 import { healthStatesSinceMark } from './fact-reader.ts'
 import { holdsIn } from './health-expectation.ts'
+import { warnOfStaleEvidence } from './warnings/stale-evidence.ts'
 
 const POLL_MS = 20
 /** `run` has watched the claims of a lesson, so its player need not mention them. */

@@ -2,8 +2,8 @@
 import { type CausalOrderExplanation, explainCausalOrder } from '../../events/causality/happened-before.ts'
 import type { StampedEvent } from '../../events/causality/stamped-events.ts'
 import { lamportOf } from '../../protocol/logical-timestamps.ts'
-import type { CommandScope } from '../commands/command-context.ts'
-import { Refusal } from '../commands/command-outcome.ts'
+import type { CommandScope } from '../context/command-context.ts'
+import { Refusal } from '../run/command-outcome.ts'
 
 /** Explains the happened-before order of two events, each given as the user wrote it: a name (`n1:42`) or a variable (`$a`). */
 export async function orderOfEvents(scope: CommandScope, first: string, second: string): Promise<CausalOrderExplanation> {

@@ -1,10 +1,10 @@
 /** Evaluates `healthy`, `degraded` and `unhealthy` in `expect` and `always`. */
 
+import type { Expectation } from '../../language/command-ast.ts'
 import type { HealthState } from '../../protocol/mode.ts'
-import type { CommandScope } from '../commands/command-context.ts'
-import type { Expectation } from '../language/command-ast.ts'
+import type { CommandScope } from '../context/command-context.ts'
+import { effectTimeMs } from '../run/effect-time.ts'
 import type { ClaimEvaluation } from './claim-evaluation.ts'
-import { effectTimeMs } from './effect-time.ts'
 
 const NOT_KNOWN_YET: ClaimEvaluation = {
   holds: false,

@@ -1,8 +1,9 @@
 /** Tells a claim that a change has left something as it was from a claim about the change's effect. */
+
+import type { Expectation } from '../../language/command-ast.ts'
 import type { ClusterInspector, NodeView } from '../../protocol/mode.ts'
-import { hasRequestSince, isUnnoticed } from '../commands/changes.ts'
-import type { CommandScope } from '../commands/command-context.ts'
-import type { Expectation } from '../language/command-ast.ts'
+import { hasRequestSince, isUnnoticed } from '../context/changes.ts'
+import type { CommandScope } from '../context/command-context.ts'
 import type { Change } from '../run/change-log.ts'
 import { clusterPortOf } from '../run/cluster-inspector.ts'
 import type { Run } from '../run/run.ts'

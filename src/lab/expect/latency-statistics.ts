@@ -1,10 +1,10 @@
 /** Computes statistics of the requests' latencies, counted from their sending or from when they were due. */
 import type { EventColumns } from '../../history/event-columns.ts'
+import type { Fact, LatencyName } from '../../language/command-ast.ts'
 import { minSamplesFor } from '../../util/percentile.ts'
-import type { Fact, LatencyName } from '../language/command-ast.ts'
 import type { LoadSchedule } from '../run/clients/load-schedule.ts'
+import { scanOperations } from '../run/history-queries.ts'
 import { dueWaitsSince, lengthNs, type Wait } from './due-waits.ts'
-import { scanOperations } from './history-queries.ts'
 
 const QUANTILES: Readonly<Record<LatencyName, number | null>> = { mean: null, p50: 0.5, p90: 0.9, p99: 0.99, 'p99.9': 0.999 }
 

@@ -2,13 +2,14 @@
  * `latency` covers only the requests that succeeded, from their sending. So each latency carries an `Omission`, which `let` stores and
  * `ratio` passes on, and each comparison tests whether it would also hold with the omitted requests.
  */
+
+import type { LatencyName } from '../../language/command-ast.ts'
 import { differsMuch } from '../../report/load-shortfall.ts'
-import type { LatencyName } from '../language/command-ast.ts'
 import type { Run } from '../run/run.ts'
+import type { Omission, OmittedRequests } from '../session/omission-types.ts'
 import { heldBackSince } from './closed-loop-gaps.ts'
 import { dueWaitsSince } from './due-waits.ts'
 import { countUnserved, latencyMs } from './latency-statistics.ts'
-import type { Omission, OmittedRequests } from './omission-types.ts'
 
 /** A value with what it leaves out. */
 interface Measured<Value> {

@@ -1,10 +1,11 @@
 /** Lets a limit on failed requests, such as `unknown = 0`, cover the requests that were still open when the limit first held. */
-import { abortableDelay, type CommandScope, noteAddedWait } from '../commands/command-context.ts'
-import type { CommandOutcome } from '../commands/command-outcome.ts'
-import type { Expectation } from '../language/command-ast.ts'
+
+import type { Expectation } from '../../language/command-ast.ts'
+import { abortableDelay, type CommandScope, noteAddedWait } from '../context/command-context.ts'
+import type { CommandOutcome } from '../run/command-outcome.ts'
+import { scanOperations } from '../run/history-queries.ts'
 import { executeExpect } from './claim-wait.ts'
 import { counterClaimOf, FAILURE_COUNTERS } from './counter-claims.ts'
-import { scanOperations } from './history-queries.ts'
 
 const POLL_MS = 20
 /** A request that has waited for this long is not just on its way. */

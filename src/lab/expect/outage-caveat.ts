@@ -1,7 +1,8 @@
 /** Keeps a system from being accused of an outage that the lab may have caused. */
-import type { CommandScope } from '../commands/command-context.ts'
-import type { CommandOutcome } from '../commands/command-outcome.ts'
-import type { Claim, ParsedCommand } from '../language/command-ast.ts'
+
+import type { Claim, ParsedCommand } from '../../language/command-ast.ts'
+import type { CommandScope } from '../context/command-context.ts'
+import type { CommandOutcome } from '../run/command-outcome.ts'
 
 /** Turns the failure of a claim that the system serves into `unknown`, if the driver knows such a cause. */
 export async function withOutageCaveat({ run }: CommandScope, command: ParsedCommand, outcome: CommandOutcome): Promise<CommandOutcome> {

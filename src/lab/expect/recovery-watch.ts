@@ -1,11 +1,11 @@
 /** Follows the requests of a load for `expect recovered`, and finds the one that shows why it has not recovered. */
 
+import { requestLine, withId } from '../../application/http-requests.ts'
 import { doubtAboutSuccess } from '../../checkers/application/evidence.ts'
 import { isServedBy } from '../../checkers/availability.ts'
 import { formatHistoryTime } from '../../checkers/explain/value-format.ts'
 import type { EventColumns } from '../../history/event-columns.ts'
 import type { HistoryEvent } from '../../history/event-types.ts'
-import { requestLine, withId } from '../../protocol/application/http-requests.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { HttpRequestTemplate } from '../../protocol/mode.ts'
 import { formatReportDuration } from '../../report/formats/reporter-phrases.ts'

@@ -1,17 +1,17 @@
 /** Evaluates `expect recovered`: the load's clients are served again, steadily and through every copy of the application. */
 
-import { appSpecOf } from '../../protocol/application/app-spec.ts'
+import { appSpecOf } from '../../application/app-spec.ts'
+import type { Expectation } from '../../language/command-ast.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
-import type { CommandScope } from '../commands/command-context.ts'
-import { type CommandOutcome, fail, ok, Refusal, unknown } from '../commands/command-outcome.ts'
-import { warnOfScheduledChange } from '../exercised/stale-evidence.ts'
-import type { Expectation } from '../language/command-ast.ts'
-import { hasCrashed } from '../run/app-supervisor.ts'
+import type { CommandScope } from '../context/command-context.ts'
+import { hasCrashed } from '../run/application/app-supervisor.ts'
+import { type CommandOutcome, fail, ok, Refusal, unknown } from '../run/command-outcome.ts'
+import { firstIndexSince } from '../run/history-queries.ts'
 import { httpServersOf } from '../run/http-servers.ts'
 import type { Run } from '../run/run.ts'
 import { changeAheadOf, EffectWatch } from './effect-watch.ts'
-import { firstIndexSince } from './history-queries.ts'
 import { RecoveryWatch } from './recovery-watch.ts'
+import { warnOfScheduledChange } from './warnings/stale-evidence.ts'
 
 const POLL_MS = 50
 /** How long no request may fail after the recovery. */

@@ -1,13 +1,14 @@
 /** Works out what a measurement could have been, if the machine had not stalled. */
+
+import type { Expectation, Fact } from '../../language/command-ast.ts'
 import type { Span } from '../../report/stalls.ts'
-import type { CommandScope } from '../commands/command-context.ts'
-import type { Expectation, Fact } from '../language/command-ast.ts'
+import type { CommandScope } from '../context/command-context.ts'
+import { effectTimeMs } from '../run/effect-time.ts'
+import { countOperations, unservedSpans } from '../run/history-queries.ts'
 import type { LostTime } from '../run/host/lost-time.ts'
 import { counterClaimOf, SUCCESS_COUNTERS } from './counter-claims.ts'
 import { unsentSince } from './due-waits.ts'
-import { effectTimeMs } from './effect-time.ts'
 import { createFactReader } from './fact-reader.ts'
-import { countOperations, unservedSpans } from './history-queries.ts'
 import { countOf, latencyMs, waitsSince } from './latency-statistics.ts'
 
 /** Returns a latency or an outage, in ms. Each request gets back the time that it lost, so one stall moves a tail and not a median. */

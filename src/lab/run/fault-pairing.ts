@@ -1,7 +1,7 @@
 /** Tells which faults are in force, and which of them a command ends. The lab writes that into its events, and `minimise` relies on it. */
 
-import { type CommandParts, commandParts, endpointsOf } from '../language/command-parts.ts'
-import { commandsThatEnd } from '../language/commands/command-table.ts'
+import { type CommandParts, commandParts, endpointsOf } from '../../language/command-parts.ts'
+import { commandsThatEnd } from '../../language/commands/command-table.ts'
 
 export interface ActiveFault {
   readonly id: number

@@ -2,16 +2,16 @@
 
 import { randomInt } from 'node:crypto'
 import { resolve } from 'node:path'
+import type { SettingChange } from '../../language/command-ast.ts'
+import { describeProblemWithoutColumn } from '../../language/parser/parse-errors.ts'
+import { completeSettings, findSettingsConflict } from '../../language/setting-parser.ts'
 import { modes } from '../../modes/core-modes.ts'
 import { earlierDefaultsOf } from '../../protocol/earlier-defaults.ts'
 import type { Mode } from '../../protocol/mode.ts'
 import { WORKLOAD_CHECK } from '../../protocol/mode-checks.ts'
 import { specialiseMode } from '../../protocol/specialise-mode.ts'
 import type { SyncMode } from '../../runtime/process/ipc-messages.ts'
-import type { SettingChange } from '../language/command-ast.ts'
-import { describeProblemWithoutColumn } from '../language/parser/parse-errors.ts'
-import { completeSettings, findSettingsConflict } from '../language/setting-parser.ts'
-import { UsageError } from '../usage-error.ts'
+import { UsageError } from '../../util/usage-error.ts'
 import type { RunOptions } from './run-options.ts'
 
 /** Validates the given settings and builds run options. Paths are relative to `dir`. Throws UsageError for invalid settings. */

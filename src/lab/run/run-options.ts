@@ -1,10 +1,11 @@
 /** The options for opening a run. */
+
+import type { SettingChange } from '../../language/command-ast.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { Mode, Settings } from '../../protocol/mode.ts'
 import type { SyncMode } from '../../runtime/process/ipc-messages.ts'
-import type { LabServices } from '../injected-services.ts'
-import type { SettingChange } from '../language/command-ast.ts'
-import type { RecordedRun } from '../resume/recorded-run-loader.ts'
+import type { LabServices } from './injected-services.ts'
+import type { RecordedRun } from './resume/recorded-run-loader.ts'
 
 export interface RunOptions {
   /** The speed of lab time once the nodes have started, if it is not 1. `reset` passes it on. */

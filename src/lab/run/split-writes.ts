@@ -1,7 +1,8 @@
 /** Notices that one client writes a key on both sides of a partition. A newcomer expects siblings from that, and gets none. */
+
+import { quoteIfNeeded } from '../../language/parser/tokenizer.ts'
 import type { NetworkPlan } from '../../network/fault-plan.ts'
 import type { EndpointId, OperationResult } from '../../protocol/machine.ts'
-import { quoteIfNeeded } from '../language/parser/tokenizer.ts'
 
 export interface Put {
   readonly client: EndpointId

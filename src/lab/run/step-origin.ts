@@ -1,7 +1,7 @@
 /** Remembers from when `await log` and `await traffic` look: the start of the last action, or of the last fault if there was no action. */
-import type { Answer } from '../answer-types.ts'
-import type { ParsedCommand } from '../language/command-ast.ts'
-import { hasEffect, isFaultOrRepair } from '../language/command-effect.ts'
+import type { Answer } from '../../language/answer-types.ts'
+import type { ParsedCommand } from '../../language/command-ast.ts'
+import { hasEffect, isFaultOrRepair } from '../../language/command-effect.ts'
 
 export interface Origin {
   readonly atNs: number

@@ -7,7 +7,7 @@ import type { Message } from '../../protocol/machine.ts'
 import { isRoutineMessage, messageLabel } from '../../protocol/message-display.ts'
 import type { Mode } from '../../protocol/mode.ts'
 import { describeDatagram, messagesOfDatagram } from '../../runtime/node/wire/datagram-summary.ts'
-import { ProbeTraffic } from '../sampling/probe-traffic.ts'
+import { ProbeTraffic } from '../run/sampling/probe-traffic.ts'
 
 /** Decoding more datagrams would stall the lab for over a quarter of a second. */
 const MAX_DECODED_DATAGRAMS = 20_000

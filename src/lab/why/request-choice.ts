@@ -3,13 +3,13 @@
 import { isServedBy } from '../../checkers/availability.ts'
 import { isSyntheticAt } from '../../history/earlier-run-writes.ts'
 import type { EventColumns } from '../../history/event-columns.ts'
+import { displayedReason } from '../../language/answers/failure-reason-rewording.ts'
 import { isUserClient } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { Mode } from '../../protocol/mode.ts'
 import { quotation } from '../../util/quotation.ts'
-import { isServedAt, scanOperations } from '../expect/history-queries.ts'
-import { displayedReason } from '../language/answers/failure-reason-rewording.ts'
 import type { LoggedRequest } from '../run/clients/request-log.ts'
+import { isServedAt, scanOperations } from '../run/history-queries.ts'
 
 export interface ChosenRequest {
   readonly client: EndpointId

@@ -1,8 +1,9 @@
 /** Executes `why`. It only reads what the run has recorded: it sends no message, and on a simulated computer it takes no time. */
+
+import type { InspectionCommand } from '../../language/command-ast.ts'
+import { builtInName } from '../../language/commands/command-table.ts'
 import { leaderLabelsOf } from '../../protocol/leader-labels.ts'
-import { type CommandOutcome, refused, report } from '../commands/command-outcome.ts'
-import type { InspectionCommand } from '../language/command-ast.ts'
-import { builtInName } from '../language/commands/command-table.ts'
+import { type CommandOutcome, refused, report } from '../run/command-outcome.ts'
 import type { Run } from '../run/run.ts'
 import { explainElection } from './explain-election.ts'
 import { explainRequest } from './explain-request.ts'

@@ -1,7 +1,7 @@
 /** Adds the workload of `models/id-workload.ts` to a mode whose application or service is described by HTTP requests. */
 
+import { requestLine } from '../../application/http-requests.ts'
 import { NO_DUPLICATES, NOTHING_LOST, READ, READ_RECOVERS, WORK_COMPLETES, WRITE } from '../../models/id-workload.ts'
-import { requestLine } from '../../protocol/application/http-requests.ts'
 import type { HttpWorkload, Mode, ModeCommandSpec } from '../../protocol/mode.ts'
 
 /** Each server gets requests from two clients at once, so that a connection pool holds more than one connection. */

@@ -1,8 +1,8 @@
 /** Reads the keys `write` and `read` of a service file. */
 
-import { RequestError } from '../../protocol/application/answer-statements.ts'
-import { plainValueOf } from '../../protocol/application/app-yaml.ts'
-import { parseRead, parseWrite } from '../../protocol/application/http-requests.ts'
+import { plainValueOf } from '../../application/app-yaml.ts'
+import { parseRead, parseWrite } from '../../application/http-requests.ts'
+import { RequestError } from '../../protocol/answer-statements.ts'
 import type { HttpWorkload } from '../../protocol/mode.ts'
 import type { Field } from '../../util/yaml-reader.ts'
 

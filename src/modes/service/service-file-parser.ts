@@ -1,6 +1,6 @@
 /** Parses and validates a service file. docs/reference/service-file.md describes the format. */
 
-import { readApp } from '../../protocol/application/app-yaml.ts'
+import { readApp } from '../../application/app-yaml.ts'
 import { hasOnlyNames, PASS_ENV, PASS_ENV_USAGE, uniteNames } from '../../protocol/program-environment.ts'
 import { excerpt, type Field, readYaml, spellingHint } from '../../util/yaml-reader.ts'
 import { readChaos, readFailoverTime, readRecoveryTime, readSurvives } from './chaos-reader.ts'

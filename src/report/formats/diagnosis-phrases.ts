@@ -1,6 +1,6 @@
 /** Words the diagnoses of an application for the reporters. */
 import { basename } from 'node:path'
-import { hasApp } from '../../protocol/application/app-spec.ts'
+import { hasApp } from '../../application/app-spec.ts'
 import { ellipsize } from '../../util/text-width.ts'
 import { remarksOf } from '../failover-table.ts'
 import { CLIENT_SYMPTOMS, type Diagnosis, type SuiteResult } from '../result.ts'

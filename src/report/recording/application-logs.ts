@@ -2,11 +2,11 @@
 
 import { existsSync, lstatSync } from 'node:fs'
 import { join } from 'node:path'
-import { appIds, MAX_APP_COPIES } from '../../protocol/application/app-spec.ts'
-import { isRecord } from '../../protocol/application/json-path.ts'
+import { appIds, MAX_APP_COPIES } from '../../application/app-spec.ts'
+import { maskedLogName, printableOutput } from '../../secrets/program-output.ts'
+import { Secrets } from '../../secrets/secrets.ts'
 import { readFileTail } from '../../util/io/file-tail.ts'
-import { maskedLogName, printableOutput } from '../../util/io/program-output.ts'
-import { Secrets } from '../../util/secrets.ts'
+import { isRecord } from '../../util/json-path.ts'
 
 export interface ApplicationLog {
   readonly id: string

@@ -1,5 +1,5 @@
 /** Shortens the commands and settings that a user gives to other programs, for a file that is shared. Their arguments may be secrets. */
-import { isRecord, parseJson } from '../../protocol/application/json-path.ts'
+import { isRecord, parseJson } from '../../util/json-path.ts'
 import { OMITTED } from '../../util/quotation.ts'
 
 /** The first word behind the assignments. An assignment that a shell would expand hides where it ends, so it does not match. */

@@ -4,7 +4,7 @@
  * that has not passed this view.
  */
 import type { LabEvent } from '../../events/event-types.ts'
-import { isRecord } from '../../protocol/application/json-path.ts'
+import { isRecord } from '../../util/json-path.ts'
 import { OMITTED, withoutQuotations } from '../../util/quotation.ts'
 import { answersWithOutput, foreignPartOf, sharedCommandLine, sharedSetting } from './foreign-commands.ts'
 import { pathShortener } from './relative-paths.ts'

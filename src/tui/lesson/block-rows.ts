@@ -7,7 +7,7 @@ import { answeredAfter, isShownWaiting, WAITS } from '../../course/lessons/playe
 import { initialSteps } from '../../course/lessons/player/reducer.ts'
 import type { BlockProgress, StepProgress } from '../../course/lessons/player/state.ts'
 import { groupSteps, isCheckStep, shortAnswerOf } from '../../course/lessons/player/step-display.ts'
-import type { LabBlock } from '../../lab/language/lab-file/lab-file-types.ts'
+import type { LabBlock } from '../../language/lab-file/lab-file-types.ts'
 import { plural } from '../../util/plural.ts'
 import { ellipsize, printable } from '../../util/text-width.ts'
 import { glyphFor } from '../style/glyphs.ts'

@@ -4,7 +4,7 @@
 
 import { currentPartIndex } from '../../course/lessons/player/position.ts'
 import type { PlayState } from '../../course/lessons/player/state.ts'
-import type { LabPart } from '../../lab/language/lab-file/lab-file-types.ts'
+import type { LabPart } from '../../language/lab-file/lab-file-types.ts'
 import { glyphFor } from '../style/glyphs.ts'
 import { rowWidth, type Style, type StyledRow, span } from '../style/styled-text.ts'
 import { type BlockRows, blockRows } from './block-rows.ts'

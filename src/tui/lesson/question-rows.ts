@@ -3,7 +3,7 @@
 import { choiceOrder } from '../../course/lessons/player/questions.ts'
 import type { PlayPhase, PlayState } from '../../course/lessons/player/state.ts'
 import { capitalise } from '../../course/lessons/player/step-display.ts'
-import type { Prediction } from '../../lab/language/lab-file/lab-file-types.ts'
+import type { Prediction } from '../../language/lab-file/lab-file-types.ts'
 import { glyphFor } from '../style/glyphs.ts'
 import { type Style, type StyledRow, span } from '../style/styled-text.ts'
 import { blockMark } from './lesson-glyphs.ts'

@@ -9,7 +9,7 @@ import { retryStartIndex } from '../../course/lessons/player/reducer.ts'
 import type { LessonOutcome, PlayPhase, PlayState } from '../../course/lessons/player/state.ts'
 import { joinWithAnd } from '../../course/lessons/player/step-display.ts'
 import { lessonHasTodo } from '../../course/lessons/player/submission-export.ts'
-import type { LabBlock } from '../../lab/language/lab-file/lab-file-types.ts'
+import type { LabBlock } from '../../language/lab-file/lab-file-types.ts'
 import { statusOfCheck, unexplainedIncidents } from '../../report/exit-codes.ts'
 import {
   eventLines,

@@ -1,7 +1,7 @@
 /** The help pane, which replaces the screen's body and shows one topic at a time. */
 
 import type { Scene } from '../../events/scene/scene.ts'
-import { type Offers, offersAll } from '../../lab/language/offers.ts'
+import { type Offers, offersAll } from '../../language/offers.ts'
 import type { DisplayLabels } from '../../protocol/leader-labels.ts'
 import type { ModeBanner } from '../../protocol/mode.ts'
 import { plural } from '../../util/plural.ts'

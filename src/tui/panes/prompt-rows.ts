@@ -1,5 +1,5 @@
 /** The bottom rows of the screen: the input line, completions or errors, and key hints. */
-import { type Offers, offersAll } from '../../lab/language/offers.ts'
+import { type Offers, offersAll } from '../../language/offers.ts'
 import type { ModeBanner } from '../../protocol/mode.ts'
 import { cutToWidth, ellipsize, printable, textWidth } from '../../util/text-width.ts'
 import { type EditorState, isSearchFailing } from '../prompt/line-editor.ts'

@@ -1,5 +1,5 @@
 /** Rules for entered lines (quitting, clean-up of pasted text), shared by the interactive prompt and by commands piped to stdin. */
-import { normalizeLine } from '../../lab/language/parser/unicode-normalizer.ts'
+import { normalizeLine } from '../../language/parser/unicode-normalizer.ts'
 
 /** A second ctrl-c within this time quits. */
 export const DOUBLE_INTERRUPT_MS = 2000

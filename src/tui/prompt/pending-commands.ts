@@ -2,10 +2,10 @@
  * Tracks submitted commands until they end. Lines pasted together run one after another. A typed line starts at once, unless an earlier
  * line has not started yet: then it joins the queue.
  */
-import type { Answer } from '../../lab/answer-types.ts'
-import { commandNameOfLine, isDataCommandLine } from '../../lab/language/command-classification.ts'
-import { tryParse } from '../../lab/language/parser/parse-errors.ts'
-import { tokenize } from '../../lab/language/parser/tokenizer.ts'
+import type { Answer } from '../../language/answer-types.ts'
+import { commandNameOfLine, isDataCommandLine } from '../../language/command-classification.ts'
+import { tryParse } from '../../language/parser/parse-errors.ts'
+import { tokenize } from '../../language/parser/tokenizer.ts'
 import { plural } from '../../util/plural.ts'
 import type { SessionCounts } from '../session/exit-summary.ts'
 import { isUsageError, type LabPort } from '../session/lab-interface.ts'

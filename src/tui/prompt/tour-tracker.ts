@@ -1,6 +1,7 @@
 /** Tracks the user's progress through the introductory tour: the steps tried, and the verdicts since the last fault. */
-import type { LabEvent } from '../../lab/answer-types.ts'
-import type { VerdictCoverage } from '../../lab/expect/checks/unchecked-operations.ts'
+
+import type { VerdictCoverage } from '../../lab/run/checking/unchecked-operations.ts'
+import type { LabEvent } from '../../language/answer-types.ts'
 
 type VerdictName = VerdictCoverage['verdict']
 

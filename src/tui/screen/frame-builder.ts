@@ -1,8 +1,8 @@
 /** A pure function from the screen's model to the frame's props and cursor position. */
 
 import type { Scene } from '../../events/scene/scene.ts'
-import type { Offers } from '../../lab/language/offers.ts'
 import type { NodeDetails } from '../../lab/node-details-types.ts'
+import type { Offers } from '../../language/offers.ts'
 import { plural } from '../../util/plural.ts'
 import { helpSheet } from '../panes/help-pane.ts'
 import { mainScreenViewLines } from '../panes/mode-view.ts'

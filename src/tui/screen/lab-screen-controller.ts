@@ -1,7 +1,7 @@
 /** Controls the full-screen lab. Commands never block the prompt. Keys repaint at once, while cluster updates are throttled. */
 
 import type { Scene } from '../../events/scene/scene.ts'
-import type { Answer, LabEvent } from '../../lab/answer-types.ts'
+import type { Answer, LabEvent } from '../../language/answer-types.ts'
 import { SIGNAL_EXIT_CODES } from '../../util/exit-code-table.ts'
 import { DOUBLE_INTERRUPT_MS } from '../prompt/input-conventions.ts'
 import { type EditorEffect, takeEffects } from '../prompt/line-editor.ts'

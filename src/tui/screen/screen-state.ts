@@ -2,7 +2,7 @@
  * The screen's state and its pure reducer, which returns side effects to the caller. Each key in a fast burst thus sees the effect of the
  * one before.
  */
-import { quoteIfNeeded } from '../../lab/language/parser/tokenizer.ts'
+import { quoteIfNeeded } from '../../language/parser/tokenizer.ts'
 import { formatSpeed, nextSpeed } from '../../util/lab-time.ts'
 import { isQuitCommand, LAB_PROMPT, normaliseInputLine } from '../prompt/input-conventions.ts'
 import { type EditorState, initialEditorState, reduceKeys, withEffect } from '../prompt/line-editor.ts'

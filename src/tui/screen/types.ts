@@ -1,7 +1,7 @@
 /** The interfaces that plug into the full-screen lab: the source of cluster state, the views and the lesson pane. */
 
 import type { Scene } from '../../events/scene/scene.ts'
-import type { Offers } from '../../lab/language/offers.ts'
+import type { Offers } from '../../language/offers.ts'
 import type { Style, StyledRow } from '../style/styled-text.ts'
 import type { Key } from '../terminal/key-parser.ts'
 import type { TranscriptItem } from '../transcript/transcript-items.ts'

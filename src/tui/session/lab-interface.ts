@@ -1,8 +1,8 @@
 /** The subset of the Lab interface that is used by the TUI and by commands piped to stdin. Tests supply a fake. */
 import type { Scene } from '../../events/scene/scene.ts'
-import type { Answer, LabEvent } from '../../lab/answer-types.ts'
-import type { VerdictCoverage } from '../../lab/expect/checks/unchecked-operations.ts'
 import type { NodeDetails } from '../../lab/node-details-types.ts'
+import type { VerdictCoverage } from '../../lab/run/checking/unchecked-operations.ts'
+import type { Answer, LabEvent } from '../../language/answer-types.ts'
 import type { LabWarning } from '../../report/warning.ts'
 
 /** Completion candidates, each a replacement for `line.slice(from, cursor)`. */

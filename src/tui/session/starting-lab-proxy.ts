@@ -1,7 +1,7 @@
 /** A proxy for a lab that is still starting. Commands wait until it is open, so the prompt is usable before the first node is up. */
 import type { Scene } from '../../events/scene/scene.ts'
-import type { Answer, LabEvent } from '../../lab/answer-types.ts'
 import type { NodeDetails } from '../../lab/node-details-types.ts'
+import type { Answer, LabEvent } from '../../language/answer-types.ts'
 import type { Completion, LabDashboard, LabPort, LabSetup } from './lab-interface.ts'
 
 export class OpeningLab implements LabPort {

@@ -1,5 +1,5 @@
 /** Formats command results, errors and plain text as screen rows. */
-import type { Answer } from '../../lab/answer-types.ts'
+import type { Answer } from '../../language/answer-types.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { chopToWidth, printable, textWidth, wrapLine } from '../../util/text-width.ts'
 import { isUsageError } from '../session/lab-interface.ts'

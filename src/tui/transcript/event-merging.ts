@@ -1,7 +1,7 @@
 /** Merges identical events from several nodes into one transcript line, e.g. when every peer reports the same node as down. */
 import { isBusyReport, mergeStalls } from '../../events/folded-stalls.ts'
-import type { LabEvent } from '../../lab/answer-types.ts'
-import { commandNameOfLine } from '../../lab/language/command-classification.ts'
+import type { LabEvent } from '../../language/answer-types.ts'
+import { commandNameOfLine } from '../../language/command-classification.ts'
 import { compareIds } from '../../protocol/endpoint-ids.ts'
 import { type EventItem, isQueuedCommand, type TranscriptItem } from './transcript-items.ts'
 

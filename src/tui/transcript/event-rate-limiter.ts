@@ -1,5 +1,5 @@
 /** Limits the rate of event lines so that a flood leaves the prompt usable. Verdicts, health changes and faults are never dropped. */
-import type { LabEvent } from '../../lab/answer-types.ts'
+import type { LabEvent } from '../../language/answer-types.ts'
 
 /** The number of event lines allowed in one burst: enough for an election among nine nodes. */
 const BURST = 60

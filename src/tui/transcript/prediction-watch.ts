@@ -1,6 +1,6 @@
 /** Decides when the predicted health belongs in the transcript: only if it is certain, and the observed health has long been another. */
 import type { Scene } from '../../events/scene/scene.ts'
-import type { LabEvent } from '../../lab/answer-types.ts'
+import type { LabEvent } from '../../language/answer-types.ts'
 
 /** After each fault the observation lags behind the prediction for up to a few seconds, which tells the user nothing. */
 export const LONG_DISAGREEMENT_NS = 5e9

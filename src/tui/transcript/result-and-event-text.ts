@@ -1,7 +1,7 @@
 /** Formats command results and events as text, both for the interactive prompt and for commands piped to stdin. */
-import type { Answer, LabEvent } from '../../lab/answer-types.ts'
-import { formatAnswer } from '../../lab/language/answers/answer-format.ts'
-import { commandNameOfLine } from '../../lab/language/command-classification.ts'
+import type { Answer, LabEvent } from '../../language/answer-types.ts'
+import { formatAnswer } from '../../language/answers/answer-format.ts'
+import { commandNameOfLine } from '../../language/command-classification.ts'
 import { eventLine } from '../../report/formats/reporter-phrases.ts'
 import { printable } from '../../util/text-width.ts'
 

@@ -1,5 +1,5 @@
 /** The entries of the transcript: commands, events and notes. */
-import type { LabEvent } from '../../lab/answer-types.ts'
+import type { LabEvent } from '../../language/answer-types.ts'
 import type { CommandOutcome } from '../prompt/pending-commands.ts'
 
 export interface CommandItem {

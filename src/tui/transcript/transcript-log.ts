@@ -1,9 +1,9 @@
 /** Accumulates the transcript from the user's commands and the lab's events. */
 import { isSmallStall } from '../../events/folded-stalls.ts'
-import type { Answer, LabEvent } from '../../lab/answer-types.ts'
-import { isBookkeeping } from '../../lab/language/command-classification.ts'
-import { tryParse } from '../../lab/language/parser/parse-errors.ts'
-import { commandText, tokenize } from '../../lab/language/parser/tokenizer.ts'
+import type { Answer, LabEvent } from '../../language/answer-types.ts'
+import { isBookkeeping } from '../../language/command-classification.ts'
+import { tryParse } from '../../language/parser/parse-errors.ts'
+import { commandText, tokenize } from '../../language/parser/tokenizer.ts'
 import { parseDuration } from '../../util/units.ts'
 import type { CommandOutcome, PendingCommand } from '../prompt/pending-commands.ts'
 import { mergeEvent } from './event-merging.ts'

@@ -1,7 +1,7 @@
 /** Renders the transcript of commands, results and events, wrapped to any width. */
-import type { LabEvent } from '../../lab/answer-types.ts'
-import { formatAnswerTable, rephraseForScreen } from '../../lab/language/answers/answer-format.ts'
-import { mayStillHappenSuffix } from '../../lab/language/line-effect.ts'
+import type { LabEvent } from '../../language/answer-types.ts'
+import { formatAnswerTable, rephraseForScreen } from '../../language/answers/answer-format.ts'
+import { mayStillHappenSuffix } from '../../language/line-effect.ts'
 import { plural } from '../../util/plural.ts'
 import { ellipsize, printable, textWidth } from '../../util/text-width.ts'
 import { progressBarSpans } from '../draw/progress-bar.ts'

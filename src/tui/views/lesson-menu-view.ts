@@ -1,7 +1,7 @@
 /**
  * The answer of `learn` as a menu. Its scroll offset is the index of the selected lesson, so every key that scrolls moves the selection.
  */
-import type { LessonMenu } from '../../lab/answer-types.ts'
+import type { LessonMenu } from '../../language/answer-types.ts'
 import type { ViewState } from '../screen/types.ts'
 import { glyphFor } from '../style/glyphs.ts'
 import { type StyledRow, span } from '../style/styled-text.ts'

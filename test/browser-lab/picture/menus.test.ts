@@ -7,7 +7,7 @@ import { followFlights } from '../../../src/browser-lab/ui/picture/motion/flight
 import { mendCommands, reconnectCommands } from '../../../src/browser-lab/ui/picture/network.ts'
 import type { ImpairedLink, MessageInFlight } from '../../../src/events/event-types.ts'
 import { nodeIds } from '../../../src/protocol/endpoint-ids.ts'
-import { parsed } from '../../lab/language/mode-syntax-fixtures.ts'
+import { parsed } from '../../language/mode-syntax-fixtures.ts'
 import { cut, cutBetween, MS, message, node, scene } from './scenes.ts'
 
 const ENDPOINTS = [...nodeIds(5), 'c0']

@@ -2,7 +2,7 @@ import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { defaultChoices, moveOf, offersOf, withChoice } from '../../../src/browser-lab/ui/lesson/move-choices.ts'
 import { menuOf } from '../../../src/browser-lab/ui/picture/menus/menus.ts'
-import { matchesMove, parseMovePattern } from '../../../src/lab/language/challenge/move-pattern.ts'
+import { matchesMove, parseMovePattern } from '../../../src/language/challenge/move-pattern.ts'
 import { sceneWith } from './lab-states.ts'
 
 const NODES = ['n1', 'n2', 'n3']

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { workloadCheckers } from '../../../src/checkers/maelstrom/index.ts'
 import type { WorkloadResult } from '../../../src/checkers/maelstrom/types.ts'
 import type { HistoryEvent } from '../../../src/history/event-types.ts'
-import { decisiveCheck, isSafetyViolation } from '../../../src/lab/maelstrom/results/analysis.ts'
+import { decisiveCheck, isSafetyViolation } from '../../../src/maelstrom/results/analysis.ts'
 
 type Operation = Pick<HistoryEvent, 'f' | 'value'> & Partial<HistoryEvent> & { readonly reply?: unknown; readonly seconds?: number }
 

@@ -4,7 +4,7 @@ import { addLabFlags } from '../../../src/cli/commands/interactive-lab.ts'
 import { addDebugFlags } from '../../../src/cli/flags/debug-flags.ts'
 import { SettingFlags } from '../../../src/cli/flags/setting-flags.ts'
 import { addSimFlags, excludedSimFlags } from '../../../src/cli/flags/sim-flags.ts'
-import type { Setting } from '../../../src/lab/language/setting-parser.ts'
+import type { Setting } from '../../../src/language/setting-parser.ts'
 import { loadMode } from '../../../src/modes/load-mode.ts'
 
 const setting = (name: string, kind: Setting['kind'] = 'number'): Setting => ({ name, kind, defaultValue: '1', help: '', live: false })

@@ -1,9 +1,9 @@
 /** Tests the estimate of a round, and how often it is shown. */
 import { expect, test, vi } from 'vitest'
 import { RoundProgress } from '../../../src/cli/output/round-progress.ts'
-import { parseLab } from '../../../src/lab/language/lab-file/lab-file-parser.ts'
-import { LabForecast } from '../../../src/lab/suites/lab-forecast.ts'
-import { labContext } from '../../../src/lab/suites/lab-loader.ts'
+import { labContext } from '../../../src/lab/context/lab-file-context.ts'
+import { parseLab } from '../../../src/language/lab-file/lab-file-parser.ts'
+import { LabForecast } from '../../../src/runner/lab-forecast.ts'
 
 function forecastOf(...commands) {
   const [labRun] = parseLab(`---\nmode: raft\n---\n## Faults\n~~~lab\n> ${commands.join('\n> ')}\n~~~\n`, 'lab.md', labContext).lab.runs

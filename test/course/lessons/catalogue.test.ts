@@ -14,12 +14,12 @@ import {
 } from '../../../src/course/lessons/catalogue.ts'
 import { chooseRun, createLesson, findHeadingIndex, playCommand } from '../../../src/course/lessons/lesson-builder.ts'
 import type { LessonProgress } from '../../../src/course/lessons/progress-store.ts'
-import { bundledLabName, labsFolder } from '../../../src/lab/suites/bundled-labs.ts'
-import { loadLabs, readLabs } from '../../../src/lab/suites/lab-loader.ts'
-import { movedLessons, readCourseWeeks } from '../../../src/lab/suites/lesson-index.ts'
-import { reproductionCommand } from '../../../src/lab/suites/suite-result.ts'
+import { bundledLabName, labsFolder } from '../../../src/runner/bundled-labs.ts'
+import { loadLabs, readLabs } from '../../../src/runner/lab-loader.ts'
+import { movedLessons, readCourseWeeks } from '../../../src/runner/lesson-index.ts'
+import { reproductionCommand } from '../../../src/runner/suite-result.ts'
+import { papers } from '../../marking/submission-fixtures.ts'
 import { everyNth, SLOW } from '../../quick-tier.ts'
-import { papers } from '../marking/submission-fixtures.ts'
 import { lessonFrom, sourceOf } from './player-harness.ts'
 
 const allLines = (...args) => textsOf(lessonLines(...args))

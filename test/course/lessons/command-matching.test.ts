@@ -1,9 +1,9 @@
 /** Tests which commands typed by a student are accepted as the command that the lesson expects. */
 import { expect, test } from 'vitest'
 import { matchCommand } from '../../../src/course/lessons/player/command-matching.ts'
-import type { ParsedCommand } from '../../../src/lab/language/command-ast.ts'
-import type { SetContext } from '../../../src/lab/language/node-set-resolver.ts'
-import { parseLine } from '../../../src/lab/language/parser/command-parser.ts'
+import type { ParsedCommand } from '../../../src/language/command-ast.ts'
+import type { SetContext } from '../../../src/language/node-set-resolver.ts'
+import { parseLine } from '../../../src/language/parser/command-parser.ts'
 import { modes } from '../../../src/modes/core-modes.ts'
 import { seededRandom } from '../../../src/protocol/random.ts'
 

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { lessonList } from '../../../src/course/lessons/catalogue.ts'
 import { createLesson } from '../../../src/course/lessons/lesson-builder.ts'
 import { choiceOrder } from '../../../src/course/lessons/player/questions.ts'
-import { readLabs } from '../../../src/lab/suites/lab-loader.ts'
+import { readLabs } from '../../../src/runner/lab-loader.ts'
 import { everyNth, quickOr } from '../../quick-tier.ts'
 
 const paths = lessonList(new Map()).flatMap(({ name, week }) => (week.startsWith('Week') ? [name] : []))

@@ -4,13 +4,13 @@ import { chooseRun, createLesson } from '../../../src/course/lessons/lesson-buil
 import { LessonPlayer } from '../../../src/course/lessons/player/player.ts'
 import type { Lesson, PlayState } from '../../../src/course/lessons/player/state.ts'
 import type { LessonProgress } from '../../../src/course/lessons/progress-store.ts'
-import type { LabEvent } from '../../../src/lab/answer-types.ts'
+import { labContext } from '../../../src/lab/context/lab-file-context.ts'
 import { Lab } from '../../../src/lab/lab.ts'
-import { parseLab } from '../../../src/lab/language/lab-file/lab-file-parser.ts'
 import { optionsFromSettings } from '../../../src/lab/run/options-from-settings.ts'
-import type { LabSource } from '../../../src/lab/suites/lab-loader.ts'
-import { labContext } from '../../../src/lab/suites/lab-loader.ts'
+import type { LabEvent } from '../../../src/language/answer-types.ts'
+import { parseLab } from '../../../src/language/lab-file/lab-file-parser.ts'
 import { findMode } from '../../../src/modes/core-modes.ts'
+import type { LabSource } from '../../../src/runner/lab-loader.ts'
 import { freshFolder } from '../../lab/real-lab.ts'
 
 export function sourceOf(text: string): LabSource {

@@ -5,7 +5,7 @@ import { choiceOrder } from '../../../src/course/lessons/player/questions.ts'
 import { nextStopIndex, type PlayTransition, reducePlay, retryStartIndex, startPlay } from '../../../src/course/lessons/player/reducer.ts'
 import type { PlayInput, PlayState } from '../../../src/course/lessons/player/state.ts'
 import type { CaseResult, CaseStatus } from '../../../src/report/result.ts'
-import { block, labText } from '../../lab/suites/run-labs-fixture.ts'
+import { block, labText } from '../../runner/run-labs-fixture.ts'
 import { lessonFrom } from './player-harness.ts'
 
 const QUESTION = '```predict\nWhich?\n- [ ] a\n- [x] b\nbecause: so.\n```\n'

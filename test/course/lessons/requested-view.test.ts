@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { reducePlay, startPlay } from '../../../src/course/lessons/player/reducer.ts'
 import { requestedView } from '../../../src/course/lessons/player/requested-view.ts'
 import type { PlayInput } from '../../../src/course/lessons/player/state.ts'
-import { block, labText } from '../../lab/suites/run-labs-fixture.ts'
+import { block, labText } from '../../runner/run-labs-fixture.ts'
 import { lessonFrom } from './player-harness.ts'
 
 const lines = ['> # view: of the leader', '> get a', '> # View: Links', '> # you: Cut it.', '> cut n1 | n2', '> # view: log', '> put a 1']

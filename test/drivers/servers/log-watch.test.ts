@@ -1,7 +1,7 @@
 import * as fc from 'fast-check'
 import { expect, test, vi } from 'vitest'
+import { Findings } from '../../../src/chaos/minimise/findings.ts'
 import { LogWatch } from '../../../src/drivers/servers/process/log-watch.ts'
-import { Findings } from '../../../src/lab/minimise/findings.ts'
 
 function watched(chunks, patterns = []) {
   const seen = { fatal: [], alarming: [] }

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import type { Verdict } from '../../../src/checkers/checker.ts'
 import { BypassWatch } from '../../../src/drivers/servers/bypass-watch.ts'
-import { withCaveat } from '../../../src/lab/expect/checks/check-runner.ts'
+import { withCaveat } from '../../../src/lab/expect/check-runner.ts'
 import type { BypassResult } from '../../../src/network/tcp/bypass-check.ts'
 
 const VALID: Verdict = { verdict: 'valid', why: 'all is well', witness: [], operations: 1, open: 0 }

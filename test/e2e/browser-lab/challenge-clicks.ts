@@ -1,8 +1,8 @@
 /** A student who plays a challenge in the page by clicks alone. */
 import type { Page } from 'playwright-core'
-import { lineOf, repairNameOf } from '../../../src/lab/language/challenge/challenge-rules.ts'
-import { type MovePattern, matchesMove } from '../../../src/lab/language/challenge/move-pattern.ts'
-import type { Challenge } from '../../../src/lab/language/lab-file/lab-file-types.ts'
+import { lineOf, repairNameOf } from '../../../src/language/challenge/challenge-rules.ts'
+import { type MovePattern, matchesMove } from '../../../src/language/challenge/move-pattern.ts'
+import type { Challenge } from '../../../src/language/lab-file/lab-file-types.ts'
 import { stateOf } from './built-page.ts'
 import { react } from './lesson-student.ts'
 import { shows } from './page-actions.ts'

@@ -2,7 +2,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { commandNameOfLine } from '../../../src/lab/language/command-classification.ts'
+import { commandNameOfLine } from '../../../src/language/command-classification.ts'
 import { ROOT } from '../built-cli-runner.ts'
 import { describeInChromium } from '../chromium.ts'
 import { opened, storedProgress, writePage } from './built-page.ts'

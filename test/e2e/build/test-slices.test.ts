@@ -3,8 +3,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { execaSync } from 'execa'
 import { expect, test } from 'vitest'
-import { needs } from '../../needs.ts'
-import { readDurations, recordDurations, UNMEASURED } from '../../runner/durations.mjs'
+import { readDurations, recordDurations, UNMEASURED } from '../../harness/durations.mjs'
 import {
   balancedSlices,
   DEEP_MARK,
@@ -14,8 +13,9 @@ import {
   parseSlice,
   rotatingSlice,
   SLICE_COUNT,
-} from '../../runner/slices.mjs'
-import { filesIn } from '../../runner/tiers.mjs'
+} from '../../harness/slices.mjs'
+import { filesIn } from '../../harness/tiers.mjs'
+import { needs } from '../../needs.ts'
 import { freshFolder, ROOT } from '../built-cli-runner.ts'
 
 const DURATIONS = new Map(Object.entries({ a: 50, b: 10, c: 30, d: 20, e: 10 }).map(([path, deep]) => [path, { deep }]))
@@ -26,7 +26,7 @@ test('the slices hold each deep file and each lab once, unless it is too long', 
     expect.arrayContaining([
       'test/e2e/course/autograder.deep.test.ts',
       'test/e2e/user-protocol/adapter-guides.slow.test.ts',
-      'test/lab/language/tokenizer.slow.test.ts',
+      'test/language/tokenizer.slow.test.ts',
       'labs/election/first-leader.md',
     ]),
   )

@@ -2,7 +2,7 @@
 import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { protocolTemplate } from '../../../src/course/scaffolding/protocol-template.ts'
+import { protocolTemplate } from '../../../src/scaffolding/protocol-template.ts'
 import { freshFolder, ROOT, runBuilt } from '../built-cli-runner.ts'
 
 const LONG = { timeout: 600_000 }

@@ -2,7 +2,7 @@
 import { appendFileSync, cpSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { measureFailover } from '../../../src/lab/chaos-rounds/failover-measurement.ts'
+import { measureFailover } from '../../../src/chaos/rounds/failover-measurement.ts'
 import { optionsFromSettings } from '../../../src/lab/run/options-from-settings.ts'
 import { loadMode } from '../../../src/modes/load-mode.ts'
 import { skipIfStalled } from '../../stalls.ts'

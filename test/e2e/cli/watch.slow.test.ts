@@ -1,7 +1,7 @@
 import { appendFileSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { fence, papers } from '../../course/marking/submission-fixtures.ts'
+import { fence, papers } from '../../marking/submission-fixtures.ts'
 import { start } from '../../start.ts'
 import { eventually } from '../../wait.ts'
 import { COMMAND, runBuilt } from '../built-cli-runner.ts'

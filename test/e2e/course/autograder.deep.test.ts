@@ -5,7 +5,7 @@ import { readdirSync, readFileSync, symlinkSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { execa } from 'execa'
 import { beforeEach, describe, expect, test } from 'vitest'
-import { papers } from '../../course/marking/submission-fixtures.ts'
+import { papers } from '../../marking/submission-fixtures.ts'
 import { needs } from '../../needs.ts'
 import { cli, grade, readJson, removeControlGroupsAfterAll, scores, unpack, upload } from './autograder.ts'
 

@@ -3,7 +3,7 @@
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { fence, keyText, papers } from '../../course/marking/submission-fixtures.ts'
+import { fence, keyText, papers } from '../../marking/submission-fixtures.ts'
 import { everyNth } from '../../quick-tier.ts'
 import { cli } from './autograder.ts'
 

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { play } from '../../course/lessons/player-harness.ts'
 import { freshFolder, must } from '../../lab/real-lab.ts'
-import { block, labText } from '../../lab/suites/run-labs-fixture.ts'
+import { block, labText } from '../../runner/run-labs-fixture.ts'
 import { eventually } from '../../wait.ts'
 
 const QUESTION = '```predict\nIs it there?\n- [x] yes\n- [ ] no\nbecause: a majority has it.\n```\n'

@@ -1,12 +1,12 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { markLabs } from '../../../src/course/marking/mark-labs.ts'
-import type { MarkRequest, MarkResult, StudentMarked } from '../../../src/course/marking/marking-types.ts'
-import { seedFromFileName } from '../../../src/course/marking/submissions/submission-preparation.ts'
-import { runLabs } from '../../../src/lab/suites/run-labs.ts'
-import { fence, keyText, papers } from '../../course/marking/submission-fixtures.ts'
+import { markLabs } from '../../../src/marking/mark-labs.ts'
+import type { MarkRequest, MarkResult, StudentMarked } from '../../../src/marking/marking-types.ts'
+import { seedFromFileName } from '../../../src/marking/submissions/submission-preparation.ts'
+import { runLabs } from '../../../src/runner/run-labs.ts'
 import { freshFolder } from '../../lab/real-lab.ts'
+import { fence, keyText, papers } from '../../marking/submission-fixtures.ts'
 
 interface Marked extends MarkResult {
   readonly folder: string

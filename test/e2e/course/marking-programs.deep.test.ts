@@ -4,9 +4,9 @@ import { readFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { execa } from 'execa'
 import { expect, test } from 'vitest'
-import { limitsFor, type StageLimits } from '../../../src/course/marking/programs/stage-messages-and-limits.ts'
-import { runStage } from '../../../src/course/marking/programs/stage-process.ts'
-import { papers } from '../../course/marking/submission-fixtures.ts'
+import { limitsFor, type StageLimits } from '../../../src/marking/programs/stage-messages-and-limits.ts'
+import { runStage } from '../../../src/marking/programs/stage-process.ts'
+import { papers } from '../../marking/submission-fixtures.ts'
 
 const RULES = `export const SERVER = 'n1'
 export const stages = [

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { openLab } from '../../../src/api.ts'
 import { BASE_VARIABLES, NOT_INHERITED } from '../../../src/protocol/program-environment.ts'
-import { papers } from '../../course/marking/submission-fixtures.ts'
+import { papers } from '../../marking/submission-fixtures.ts'
 import { ROOT, runBuilt } from '../built-cli-runner.ts'
 
 const OWN = Object.fromEntries(['A', 'B', 'C', 'D', 'E', 'F', 'G', 'UNNAMED'].map((name) => [`MY_${name}`, `otter ${name} brook`]))

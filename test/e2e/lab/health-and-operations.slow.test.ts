@@ -1,11 +1,11 @@
 /** Compares the health that the lab shows with real puts and gets, for each kind of fault. */
 import { describe, expect, test } from 'vitest'
 import type { Lab } from '../../../src/lab/lab.ts'
-import { commandsOf } from '../../../src/lab/language/commands/command-table.ts'
-import { parseLine } from '../../../src/lab/language/parser/command-parser.ts'
-import { openLabFor } from '../../../src/lab/open-lab.ts'
+import { commandsOf } from '../../../src/language/commands/command-table.ts'
+import { parseLine } from '../../../src/language/parser/command-parser.ts'
 import { raft } from '../../../src/modes/raft/mode.ts'
 import type { HealthState } from '../../../src/protocol/mode.ts'
+import { openLabFor } from '../../../src/runner/open-lab.ts'
 import { freshFolder, must } from '../../lab/real-lab.ts'
 
 interface Case {

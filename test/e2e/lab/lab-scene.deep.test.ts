@@ -5,10 +5,10 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { emptyScene, type Scene } from '../../../src/events/scene/scene.ts'
 import { reduceScene } from '../../../src/events/scene/scene-reducer.ts'
-import type { LabEvent } from '../../../src/lab/answer-types.ts'
 import type { Lab } from '../../../src/lab/lab.ts'
+import type { LabEvent } from '../../../src/language/answer-types.ts'
 import { freshFolder, must, openSmall, sharedLab } from '../../lab/real-lab.ts'
-import { block, labText, run } from '../../lab/suites/run-labs-fixture.ts'
+import { block, labText, run } from '../../runner/run-labs-fixture.ts'
 
 function eventsOf(folder: string): readonly LabEvent[] {
   const lines = readFileSync(join(folder, 'events.jsonl'), 'utf8').trim().split('\n')

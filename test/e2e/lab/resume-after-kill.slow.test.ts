@@ -5,8 +5,8 @@ import { appendFileSync, cpSync, readFileSync, realpathSync, rmSync, statSync, w
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { openLabFor } from '../../../src/lab/open-lab.ts'
 import { packagePath } from '../../../src/package.ts'
+import { openLabFor } from '../../../src/runner/open-lab.ts'
 import { freshFolder, runBuilt } from '../built-cli-runner.ts'
 
 const WAIT = { timeout: 30_000 }

@@ -7,7 +7,7 @@ import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, write
 import { join } from 'node:path'
 import { afterEach, describe, expect, it } from 'vitest'
 import type { Lab } from '../../../src/lab/lab.ts'
-import { type LabRequest, openLabFor } from '../../../src/lab/open-lab.ts'
+import { type LabRequest, openLabFor } from '../../../src/runner/open-lab.ts'
 import { freshFolder, must, openSmall, say } from '../../lab/real-lab.ts'
 
 const FIRST = join(import.meta.dirname, '../..', 'fixtures', 'format-1')

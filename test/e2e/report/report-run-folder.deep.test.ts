@@ -6,7 +6,7 @@ import { describe, expect, it } from 'vitest'
 import { renderPageWithinLimit } from '../../../src/report/page/render-within-size-limit.ts'
 import { readRecording } from '../../../src/report/recording/run-folder-reader.ts'
 import { openSmall, say } from '../../lab/real-lab.ts'
-import { block, labText, run } from '../../lab/suites/run-labs-fixture.ts'
+import { block, labText, run } from '../../runner/run-labs-fixture.ts'
 
 const resultIn = (folder: string): unknown => JSON.parse(readFileSync(join(folder, 'result.json'), 'utf8'))
 

@@ -8,7 +8,7 @@ import { toJunit } from '../../../src/report/formats/junit.ts'
 import { indexPage } from '../../../src/report/page/index-page.ts'
 import type { RunResult, SuiteResult } from '../../../src/report/result.ts'
 import { tablesOf } from '../../../src/report/run-tables.ts'
-import { fence, keyText, papers } from '../../course/marking/submission-fixtures.ts'
+import { fence, keyText, papers } from '../../marking/submission-fixtures.ts'
 import { failedBlock, run, suite } from '../../report/result-fixtures.ts'
 import { runBuilt } from '../built-cli-runner.ts'
 

@@ -8,7 +8,7 @@ import { LineReader } from '../../../src/network/stdio/line-reader.ts'
 import { openNodePipes } from '../../../src/network/stdio/node-pipes.ts'
 import { ownerMark, ownerStateOf, processState } from '../../../src/util/io/process-identity.ts'
 import { processTreeUsage } from '../../../src/util/io/procfs.ts'
-import { fence, keyText, papers } from '../../course/marking/submission-fixtures.ts'
+import { fence, keyText, papers } from '../../marking/submission-fixtures.ts'
 import { start } from '../../start.ts'
 import { COMMAND, freshFolder, ROOT, runBuilt } from '../built-cli-runner.ts'
 

@@ -5,7 +5,7 @@ import { once } from 'node:events'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { expect, it, onTestFinished } from 'vitest'
-import { folderWith } from '../../user-protocol/loader/protocol-files.ts'
+import { folderWith } from '../../loader/protocol-files.ts'
 
 const COMMAND = join(import.meta.dirname, '../../../bin/splitbrain.js')
 

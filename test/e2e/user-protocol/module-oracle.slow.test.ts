@@ -5,7 +5,7 @@ import { execa } from 'execa'
 import { expect, test } from 'vitest'
 import { loadMode } from '../../../src/modes/load-mode.ts'
 import { seededRandom } from '../../../src/protocol/random.ts'
-import { folderWith } from '../../user-protocol/loader/protocol-files.ts'
+import { folderWith } from '../../loader/protocol-files.ts'
 import { ROOT } from '../built-cli-runner.ts'
 import { PROJECTS } from './module-projects.ts'
 

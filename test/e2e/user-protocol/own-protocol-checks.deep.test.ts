@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { expect, test } from 'vitest'
-import { openLabFor } from '../../../src/lab/open-lab.ts'
+import { openLabFor } from '../../../src/runner/open-lab.ts'
 import { freshFolder, must, say } from '../../lab/real-lab.ts'
 import { eventually } from '../../wait.ts'
 

@@ -3,8 +3,8 @@
 import { resolve } from 'node:path'
 import { execa } from 'execa'
 import { expect, test } from 'vitest'
-import { generateProtocol } from '../../user-protocol/loader/generated-protocols.ts'
-import { folderWith, register } from '../../user-protocol/loader/protocol-files.ts'
+import { generateProtocol } from '../../loader/generated-protocols.ts'
+import { folderWith, register } from '../../loader/protocol-files.ts'
 
 const cli = (cwd: string, line: string) =>
   execa(process.execPath, [resolve('bin/splitbrain.js'), ...line.split(' ')], { cwd, reject: false, all: true })

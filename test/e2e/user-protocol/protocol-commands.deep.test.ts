@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { expect, test } from 'vitest'
-import { openLabFor } from '../../../src/lab/open-lab.ts'
+import { openLabFor } from '../../../src/runner/open-lab.ts'
 import { freshFolder, must, say } from '../../lab/real-lab.ts'
 
 test('the documented session prints the documented answers, and a lie is an active fault', async () => {

@@ -4,7 +4,7 @@ import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'nod
 import { join, resolve } from 'node:path'
 import { execa } from 'execa'
 import { expect, test } from 'vitest'
-import { folderWith, register } from '../../user-protocol/loader/protocol-files.ts'
+import { folderWith, register } from '../../loader/protocol-files.ts'
 
 const cliIn =
   (cwd: string) =>

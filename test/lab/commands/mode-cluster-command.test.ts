@@ -1,9 +1,9 @@
 /** Tests the cluster commands of sharded mode that are refused before any server is started or contacted. */
 
 import { expect, test } from 'vitest'
-import type { CommandScope } from '../../../src/lab/commands/command-context.ts'
 import { executeModeCommand } from '../../../src/lab/commands/mode-commands.ts'
-import { parseLab } from '../../../src/lab/language/lab-file/lab-file-parser.ts'
+import type { CommandScope } from '../../../src/lab/context/command-context.ts'
+import { parseLab } from '../../../src/language/lab-file/lab-file-parser.ts'
 import { sharded } from '../../../src/modes/sharded/mode.ts'
 import { nodeIds } from '../../../src/protocol/endpoint-ids.ts'
 import { findModeCommand } from '../../../src/protocol/mode-commands.ts'

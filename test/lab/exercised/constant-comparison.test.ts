@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { whyConstant } from '../../../src/lab/exercised/constant-comparison.ts'
-import { parseLine } from '../../../src/lab/language/parser/command-parser.ts'
+import { whyConstant } from '../../../src/lab/expect/warnings/constant-comparison.ts'
+import { parseLine } from '../../../src/language/parser/command-parser.ts'
 import { loadMode } from '../../../src/modes/load-mode.ts'
 
 const raft = await loadMode('raft')

@@ -1,7 +1,7 @@
 /** Tests when the failures of an action may be chance. */
 import { expect, test } from 'vitest'
+import { longestRefusalMs, mayBeChance, recordOf } from '../../../src/lab/checks/action-record.ts'
 import { actionWarnings } from '../../../src/lab/exercised/chaos-coverage.ts'
-import { longestRefusalMs, mayBeChance, recordOf } from '../../../src/lab/expect/checks/action-record.ts'
 
 const PLAIN = { takesOther: false, takesKey: false, withinMs: 30_000 }
 const MOVING = { ...PLAIN, takesOther: true }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { allowancesOf, type TimedWrite } from '../../../src/lab/expect/allowances.ts'
+import { allowancesOf, type TimedWrite } from '../../../src/lab/application/allowances.ts'
 import { OutageTracker, type Span } from '../../../src/report/outage.ts'
 import type { UserOutage } from '../../../src/report/result.ts'
 

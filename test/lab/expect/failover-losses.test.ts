@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { lossCauses } from '../../../src/lab/expect/failover-losses.ts'
+import { lossCauses } from '../../../src/lab/application/failover-losses.ts'
 
 const SECOND = 1e9
 const FAILOVER = { oldPrimary: 'n1', fromNs: 10 * SECOND, toNs: 10.05 * SECOND }

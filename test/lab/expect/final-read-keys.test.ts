@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import type { EventColumns } from '../../../src/history/event-columns.ts'
 import type { HistoryEvent } from '../../../src/history/event-types.ts'
-import { unreadKeys } from '../../../src/lab/expect/checks/final-read-keys.ts'
+import { unreadKeys } from '../../../src/lab/checks/final-read-keys.ts'
 import { columnsOf } from '../../history/event-columns-builder.ts'
 
 function history(...lines: readonly (readonly [process: number, type: HistoryEvent['type'], f: string, key: string])[]): EventColumns {

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import type { Verdict } from '../../../src/checkers/checker.ts'
 import type { HistoryEvent } from '../../../src/history/event-types.ts'
-import { type CheckedRun, withResponsible } from '../../../src/lab/expect/checks/responsible-setting.ts'
+import { type CheckedRun, withResponsible } from '../../../src/lab/run/checking/responsible-setting.ts'
 import { RunTimeline } from '../../../src/lab/run/recording/run-timeline.ts'
 import { dynamo } from '../../../src/modes/dynamo/mode.ts'
 import { loadMode } from '../../../src/modes/load-mode.ts'

@@ -1,12 +1,12 @@
 /** Tests health expectations when the observed state changes or only appears to, using fake timers. */
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { HealthTimeline } from '../../../src/cluster/health/health-timeline.ts'
-import type { CommandScope } from '../../../src/lab/commands/command-context.ts'
+import type { CommandScope } from '../../../src/lab/context/command-context.ts'
+import { labContext } from '../../../src/lab/context/lab-file-context.ts'
 import { executeExpect } from '../../../src/lab/expect/claim-wait.ts'
-import { parseLine } from '../../../src/lab/language/parser/command-parser.ts'
 import { ChangeLog } from '../../../src/lab/run/change-log.ts'
-import { Session } from '../../../src/lab/session.ts'
-import { labContext } from '../../../src/lab/suites/lab-loader.ts'
+import { Session } from '../../../src/lab/session/session.ts'
+import { parseLine } from '../../../src/language/parser/command-parser.ts'
 import { findMode } from '../../../src/modes/core-modes.ts'
 
 type State = 'healthy' | 'degraded' | 'unhealthy'

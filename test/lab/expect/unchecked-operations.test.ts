@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import type { Verdict } from '../../../src/checkers/checker.ts'
 import type { HistoryEvent } from '../../../src/history/event-types.ts'
-import { sessionChecks, verdictCoverageOf } from '../../../src/lab/expect/checks/unchecked-operations.ts'
+import { sessionChecks, verdictCoverageOf } from '../../../src/lab/run/checking/unchecked-operations.ts'
 import { columnsOf } from '../../history/event-columns-builder.ts'
 
 const fine: Verdict = { verdict: 'valid', why: '1 operation fits', witness: [], operations: 1, open: 0 }

@@ -1,7 +1,7 @@
 /** Tests that every operation of every mode is judged by a final check, or is declared to be out of scope with a reason. */
 import { expect, test } from 'vitest'
 import { EventColumns } from '../../../src/history/event-columns.ts'
-import { accountFor, describeOutOfScope, judgeScope } from '../../../src/lab/expect/checks/unjudged-kinds.ts'
+import { accountFor, describeOutOfScope, judgeScope } from '../../../src/lab/checks/unjudged-kinds.ts'
 import { TRANSACTION_CONTROLS, WHOLE_TRANSACTIONS } from '../../../src/models/transactions.ts'
 import { loadMode } from '../../../src/modes/load-mode.ts'
 import { MODE_NAMES } from '../../../src/modes/mode-table.ts'

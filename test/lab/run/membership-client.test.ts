@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest'
 import { finalReadClients } from '../../../src/history/final-read-clients.ts'
-import { parseLine } from '../../../src/lab/language/parser/command-parser.ts'
+import { labContext } from '../../../src/lab/context/lab-file-context.ts'
 import { MembershipClient } from '../../../src/lab/run/membership/membership-client.ts'
 import type { Run } from '../../../src/lab/run/run.ts'
-import { labContext } from '../../../src/lab/suites/lab-loader.ts'
-import { dynamo } from '../language/mode-syntax-fixtures.ts'
+import { parseLine } from '../../../src/language/parser/command-parser.ts'
+import { dynamo } from '../../language/mode-syntax-fixtures.ts'
 
 test('each pending leave gets its own client, which neither the user nor a check uses', () => {
   const asked: string[] = []

@@ -1,6 +1,6 @@
 /** Checks that a client which predates some nodes discovers them once all the nodes it knew are dead. */
 import { expect } from 'vitest'
-import { openLabFor } from '../../../src/lab/open-lab.ts'
+import { openLabFor } from '../../../src/runner/open-lab.ts'
 import { freshFolder, must, say } from '../real-lab.ts'
 
 export async function findsNewcomers(mode: string, founders: readonly string[], joins: readonly string[]): Promise<void> {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { ReadRecord } from '../../../src/lab/run/read-record.ts'
+import { ReadRecord } from '../../../src/lab/run/application/read-record.ts'
 
 const DEAD = ['n1 dead']
 

@@ -1,10 +1,10 @@
 import type { Scenario } from 'splitbrain/protocol'
 import { expect, test } from 'vitest'
+import { loadBundled } from '../../../src/loader/load-bundled.ts'
 import { allMembers } from '../../../src/modes/chord/inspection.ts'
 import chord from '../../../src/modes/chord/protocol.ts'
 import { withSimulation } from '../../../src/modes/load-simulation.ts'
 import { simulate } from '../../../src/sim/simulate.ts'
-import { loadBundled } from '../../../src/user-protocol/loader/load-bundled.ts'
 
 test('a lookup that avoids a slow node still names it as the owner', async () => {
   let result: unknown

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { parseLab } from '../../../src/lab/language/lab-file/lab-file-parser.ts'
+import { appSettingsOf } from '../../../src/application/app-description.ts'
+import { AppSpecError, appSpecOf } from '../../../src/application/app-spec.ts'
+import { readApp } from '../../../src/application/app-yaml.ts'
+import { parseLab } from '../../../src/language/lab-file/lab-file-parser.ts'
 import { etcd } from '../../../src/modes/etcd/mode.ts'
-import { appSettingsOf } from '../../../src/protocol/application/app-description.ts'
-import { AppSpecError, appSpecOf } from '../../../src/protocol/application/app-spec.ts'
-import { readApp } from '../../../src/protocol/application/app-yaml.ts'
 import { seededRandom } from '../../../src/protocol/random.ts'
 import { readYaml } from '../../../src/util/yaml-reader.ts'
 

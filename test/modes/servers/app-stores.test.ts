@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest'
+import { appSettingsOf } from '../../../src/application/app-description.ts'
+import { type AppSpec, appSpecOf } from '../../../src/application/app-spec.ts'
+import { DRIVER_VARIABLES, findUnsuppliedVariable, otherStoresOf, STORE_VARIABLES } from '../../../src/application/stores.ts'
 import { postgresEnvironment } from '../../../src/drivers/servers/postgres/environment.ts'
 import { redisEnvironment } from '../../../src/drivers/servers/redis/environment.ts'
 import type { CallerAddresses, ServerHost } from '../../../src/drivers/servers/types.ts'
-import { appSettingsOf } from '../../../src/protocol/application/app-description.ts'
-import { type AppSpec, appSpecOf } from '../../../src/protocol/application/app-spec.ts'
-import { DRIVER_VARIABLES, findUnsuppliedVariable, otherStoresOf, STORE_VARIABLES } from '../../../src/protocol/application/stores.ts'
 
 const specOf = (keys: object) => appSpecOf(appSettingsOf({ start: 'x', ...keys })) as AppSpec
 

@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process'
 import { describe, expect, it } from 'vitest'
-import { failedJobIn, hasUnwatchedJob, withWatchedJobs } from '../../../src/protocol/application/background-jobs.ts'
+import { failedJobIn, hasUnwatchedJob, withWatchedJobs } from '../../../src/application/background-jobs.ts'
 
 function run(line: string) {
   const { status, stdout, stderr } = spawnSync('/bin/sh', ['-c', line], { encoding: 'utf8' })

@@ -1,8 +1,8 @@
 /** Tests what the modes with real servers share: the choice of the leader, the node table, and the health prediction. */
 
 import { expect, test } from 'vitest'
-import { parseLine } from '../../../src/lab/language/parser/command-parser.ts'
-import { labContext } from '../../../src/lab/suites/lab-loader.ts'
+import { labContext } from '../../../src/lab/context/lab-file-context.ts'
+import { parseLine } from '../../../src/language/parser/command-parser.ts'
 import { predictMajorityHealth } from '../../../src/modes/servers/health-prediction.ts'
 import { serverMode } from '../../../src/modes/servers/server-mode.ts'
 import type { ServerStatus } from '../../../src/modes/servers/server-status.ts'

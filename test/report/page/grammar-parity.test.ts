@@ -2,10 +2,10 @@
 import { readFileSync } from 'node:fs'
 import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { readMarkdown } from '../../../src/lab/language/lab-file/lab-file-splitter.ts'
-import { labsFolder } from '../../../src/lab/suites/bundled-labs.ts'
-import { findMarkdownFiles } from '../../../src/lab/suites/markdown-files.ts'
+import { readMarkdown } from '../../../src/language/lab-file/lab-file-splitter.ts'
 import { renderMarkdown } from '../../../src/report/page/markdown-renderer.ts'
+import { labsFolder } from '../../../src/runner/bundled-labs.ts'
+import { findMarkdownFiles } from '../../../src/runner/markdown-files.ts'
 
 interface Found {
   readonly info: string

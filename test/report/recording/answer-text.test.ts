@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import type { Answer } from '../../../src/lab/answer-types.ts'
-import { formatAnswer } from '../../../src/lab/language/answers/answer-format.ts'
-import { commandNameOfLine } from '../../../src/lab/language/command-classification.ts'
+import type { Answer } from '../../../src/language/answer-types.ts'
+import { formatAnswer } from '../../../src/language/answers/answer-format.ts'
+import { commandNameOfLine } from '../../../src/language/command-classification.ts'
 import { formatRecordedAnswer } from '../../../src/report/recording/command-answer-format.ts'
 
 it.each([

@@ -5,7 +5,7 @@ import { PICTURE_LIMITS } from '../../../src/events/picture-check.ts'
 import { renderPageWithinLimit } from '../../../src/report/page/render-within-size-limit.ts'
 import { WEIGHTS } from '../../../src/report/recording/picture/event-selection.ts'
 import { EventThinner } from '../../../src/report/recording/picture/event-thinner.ts'
-import { Secrets } from '../../../src/util/secrets.ts'
+import { Secrets } from '../../../src/secrets/secrets.ts'
 import { playedRunOf, unpacked } from '../packed-data.ts'
 import { face, faces, type Line, runFolder, seconds, started } from '../run-folder-builder.ts'
 

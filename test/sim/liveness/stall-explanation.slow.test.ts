@@ -5,7 +5,7 @@ import { explainStall } from '../../../src/sim/liveness/stall-explanation.ts'
 import { runAtOnce } from '../../../src/sim/runner/interruptible.ts'
 import { scheduleOfSeed } from '../../../src/sim/schedule/seed-schedule.ts'
 import { simulate } from '../../../src/sim/simulate.ts'
-import { folderWith } from '../../user-protocol/loader/protocol-files.ts'
+import { folderWith } from '../../loader/protocol-files.ts'
 
 const QUOTA = `import { applyOp, protocol } from 'splitbrain/protocol'
 const p = protocol()

@@ -8,7 +8,7 @@ import { type Choice, nameOf } from '../../../src/sim/schedule/schedule.ts'
 import { toShownData } from '../../../src/sim/schedule/shown-data.ts'
 import { SourceIndex } from '../../../src/sim/schedule/source-index.ts'
 import { drawSimTest } from '../../../src/sim/simulation.ts'
-import { folderWith } from '../../user-protocol/loader/protocol-files.ts'
+import { folderWith } from '../../loader/protocol-files.ts'
 import { dynamo, jobs, primary, raft, sharded } from '../simulated-modes.ts'
 
 function take(described: DescribedRun, choice: Choice): Step {

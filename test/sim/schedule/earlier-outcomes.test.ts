@@ -6,7 +6,7 @@ import { formatSteps, TEXT_WIDTH } from '../../../src/events/step-text.ts'
 import { loadSchedule } from '../../../src/modes/load-schedule.ts'
 import { isSameLine } from '../../../src/sim/schedule/earlier-outcomes.ts'
 import { runRegressionTest } from '../../../src/sim/schedule/regression-test.ts'
-import { folderWith } from '../../user-protocol/loader/protocol-files.ts'
+import { folderWith } from '../../loader/protocol-files.ts'
 
 /** Each schedule is named after the commit that saved it. Never edit or regenerate one. */
 const FIXTURES = 'test/fixtures/earlier-schedules'

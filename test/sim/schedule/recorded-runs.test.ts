@@ -1,7 +1,7 @@
 /** The situations in which a seed does something that only a choice of its own can repeat. */
 import { expect, it } from 'vitest'
 import { loadSimulatedMode } from '../../../src/modes/load-simulation.ts'
-import { folderWith } from '../../user-protocol/loader/protocol-files.ts'
+import { folderWith } from '../../loader/protocol-files.ts'
 import { replayOfSeed } from './recorded-runs.ts'
 
 const load = (role: string, rest: string) => {

@@ -7,8 +7,8 @@ import { formatSteps } from '../../../src/events/step-text.ts'
 import { type LoadedSchedule, loadSchedule } from '../../../src/modes/load-schedule.ts'
 import { runRegressionTest } from '../../../src/sim/schedule/regression-test.ts'
 import { scheduleFileText } from '../../../src/sim/schedule/saved-schedule.ts'
+import { folderWith } from '../../loader/protocol-files.ts'
 import { SLOW } from '../../quick-tier.ts'
-import { folderWith } from '../../user-protocol/loader/protocol-files.ts'
 
 const EXPIRING = `// The values expire by mistake. --bug stats only adds a timer that does nothing.
 import { applyOp, protocol } from 'splitbrain/protocol'

@@ -6,7 +6,7 @@ import type { Step } from '../../../src/events/step-types.ts'
 import { loadSimulatedMode } from '../../../src/modes/load-simulation.ts'
 import { DescribedRun } from '../../../src/sim/schedule/described-run.ts'
 import type { Choice } from '../../../src/sim/schedule/schedule.ts'
-import { folderWith } from '../../user-protocol/loader/protocol-files.ts'
+import { folderWith } from '../../loader/protocol-files.ts'
 
 /** Replays the choices on two nodes with these handlers. */
 async function stepsOf(handlers: string, choices: readonly Choice[]): Promise<Step[]> {

@@ -7,7 +7,7 @@ import { describeSchedule } from '../../../src/sim/schedule/saved-schedule.ts'
 import type { Choice } from '../../../src/sim/schedule/schedule.ts'
 import { shrinkSchedule } from '../../../src/sim/shrinking/schedule-shrinker.ts'
 import { summariseTrace } from '../../../src/sim/summary/trace-summary.ts'
-import { folderWith } from '../../user-protocol/loader/protocol-files.ts'
+import { folderWith } from '../../loader/protocol-files.ts'
 
 const RECOVER: Choice = { does: 'recover' }
 

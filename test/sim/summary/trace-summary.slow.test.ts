@@ -12,7 +12,7 @@ import { findConflict } from '../../../src/sim/summary/conflict.ts'
 import { changeText, detailsOf } from '../../../src/sim/summary/step-details.ts'
 import { type SummaryOptions, summariseTrace, type TraceSummary } from '../../../src/sim/summary/trace-summary.ts'
 import { textWidth } from '../../../src/util/text-width.ts'
-import { folderWith } from '../../user-protocol/loader/protocol-files.ts'
+import { folderWith } from '../../loader/protocol-files.ts'
 
 const load = (name: string) => loadSchedule(`test/fixtures/protocols/summary/${name}.schedule`)
 const summarise = (failing: ScheduleInMode, options?: SummaryOptions) => runAtOnce(summariseTrace(failing, options))

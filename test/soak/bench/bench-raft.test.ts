@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { findEtcd } from '../../../src/bench/etcd/etcd-cluster.ts'
 import type { ThroughputRow } from '../../../src/bench/measurement/throughput-comparison.ts'
 import { measureRaft } from '../../../src/bench/raft-throughput.ts'
-import { UsageError } from '../../../src/lab/usage-error.ts'
+import { UsageError } from '../../../src/util/usage-error.ts'
 
 it('puts and reads succeed on every benchmarked system, including etcd if installed', async () => {
   const rows: ThroughputRow[] = []

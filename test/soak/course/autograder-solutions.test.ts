@@ -1,8 +1,8 @@
 /** Marks the reference solution of each shipped exercise, and one of its mistakes, through the generated autograder. */
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { papers } from '../../course/marking/submission-fixtures.ts'
 import { grade, removeControlGroupsAfterAll, scores, unpack } from '../../e2e/course/autograder.ts'
+import { papers } from '../../marking/submission-fixtures.ts'
 
 removeControlGroupsAfterAll()
 

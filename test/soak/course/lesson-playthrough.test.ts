@@ -9,14 +9,14 @@ import { expect, test } from 'vitest'
 import { lessonLoadError } from '../../../src/course/lessons/catalogue.ts'
 import { chooseRun } from '../../../src/course/lessons/lesson-builder.ts'
 import { progressFolder, readProgress } from '../../../src/course/lessons/progress-store.ts'
-import { loadLabs } from '../../../src/lab/suites/lab-loader.ts'
-import { lessonNames } from '../../../src/lab/suites/lesson-index.ts'
+import { loadLabs } from '../../../src/runner/lab-loader.ts'
+import { lessonNames } from '../../../src/runner/lesson-index.ts'
 import { stateFolder } from '../../../src/util/io/state-folder.ts'
 import { freshFolder } from '../../e2e/built-cli-runner.ts'
 import { openSession, processesOf, type Session } from '../../e2e/pseudo-terminal.ts'
 import { playThrough } from '../../e2e/scripted-student.ts'
+import { programOfMode } from '../../harness/programs.mjs'
 import { describeWith, needs } from '../../needs.ts'
-import { programOfMode } from '../../runner/programs.mjs'
 
 const SIZES = ['80x24', '120x40'].filter((size) => (process.env.SIZE ?? size) === size)
 const { LESSONS, SCREENS, READS = '0' } = process.env

@@ -4,9 +4,9 @@ import { availableParallelism } from 'node:os'
 import { join, resolve } from 'node:path'
 import { execa } from 'execa'
 import { beforeEach, expect, onTestFinished, test } from 'vitest'
-import { papers } from '../../course/marking/submission-fixtures.ts'
 import { cli, grade, readJson, removeControlGroupsAfterAll, scores, unpack } from '../../e2e/course/autograder.ts'
 import { leftAfter, mark } from '../../e2e/process-finder.ts'
+import { papers } from '../../marking/submission-fixtures.ts'
 import { needs } from '../../needs.ts'
 
 removeControlGroupsAfterAll()

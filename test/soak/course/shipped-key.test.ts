@@ -2,9 +2,9 @@
 import { cpSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeEach, test } from 'vitest'
-import { readGlomersKey } from '../../../src/course/marking/nodes/glomers-key.ts'
-import { papers } from '../../course/marking/submission-fixtures.ts'
+import { readGlomersKey } from '../../../src/marking/nodes/glomers-key.ts'
 import { cli } from '../../e2e/course/autograder.ts'
+import { papers } from '../../marking/submission-fixtures.ts'
 import { needs } from '../../needs.ts'
 
 interface Nodes {

@@ -2,10 +2,10 @@
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { describe, expect, test } from 'vitest'
-import { openLabFor } from '../../../src/lab/open-lab.ts'
 import { modes } from '../../../src/modes/core-modes.ts'
 import { loadMode } from '../../../src/modes/load-mode.ts'
 import { MODE_NAMES } from '../../../src/modes/mode-table.ts'
+import { openLabFor } from '../../../src/runner/open-lab.ts'
 import { answers, freshFolder, ROOT, runBuilt } from '../../e2e/built-cli-runner.ts'
 import { describeWith } from '../../needs.ts'
 

@@ -3,7 +3,7 @@ import { readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { onTestFinished } from 'vitest'
 import type { LabEvent, LabHandle, OpenLabOptions } from '../../../src/api-types.ts'
-import { typeOfNodeEvent } from '../../../src/lab/session.ts'
+import { typeOfNodeEvent } from '../../../src/events/node-event-type.ts'
 import { freshFolder, ROOT } from '../../e2e/built-cli-runner.ts'
 
 /** Opens a lab from the built package in a fresh folder, and closes it when the test ends. */

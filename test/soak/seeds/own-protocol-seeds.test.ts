@@ -3,8 +3,8 @@ import { readFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { execa } from 'execa'
 import { expect, test } from 'vitest'
-import { newProtocol } from '../../../src/course/scaffolding/new-protocol.ts'
-import { papers } from '../../course/marking/submission-fixtures.ts'
+import { newProtocol } from '../../../src/scaffolding/new-protocol.ts'
+import { papers } from '../../marking/submission-fixtures.ts'
 
 const blocks = [...readFileSync('docs/guides/own-protocol.md', 'utf8').matchAll(/^```ts\n(import [\s\S]*?)^```/gm)].map(
   ([, code = '']) => code,

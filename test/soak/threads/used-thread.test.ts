@@ -1,7 +1,7 @@
 import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { labsFolder } from '../../../src/lab/suites/bundled-labs.ts'
-import { loadLabs } from '../../../src/lab/suites/lab-loader.ts'
+import { labsFolder } from '../../../src/runner/bundled-labs.ts'
+import { loadLabs } from '../../../src/runner/lab-loader.ts'
 import { compareWithFreshThreads, SIMULATED_MODES } from '../../e2e/simulated/used-thread.ts'
 
 test('every bundled lab runs in a used thread as in a fresh one, in shuffled order', { timeout: 120 * 60_000 }, async () => {

@@ -2,7 +2,7 @@
 import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import type { Scene } from '../../../src/events/scene/scene.ts'
-import { LinkFaultSampler } from '../../../src/lab/sampling/link-fault-sampler.ts'
+import { LinkFaultSampler } from '../../../src/lab/run/sampling/link-fault-sampler.ts'
 import { NetworkPlan } from '../../../src/network/fault-plan.ts'
 import { nodeIds } from '../../../src/protocol/endpoint-ids.ts'
 import { topologyRows } from '../../../src/tui/panes/topology/topology-diagram.ts'

@@ -1,6 +1,6 @@
 import { setImmediate as settle } from 'node:timers/promises'
 import { expect, test, vi } from 'vitest'
-import type { Answer } from '../../../src/lab/answer-types.ts'
+import type { Answer } from '../../../src/language/answer-types.ts'
 import { PendingCommands } from '../../../src/tui/prompt/pending-commands.ts'
 import { newSessionCounts } from '../../../src/tui/session/exit-summary.ts'
 import type { LabPort } from '../../../src/tui/session/lab-interface.ts'

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { LinkFaultSampler } from '../../../src/lab/sampling/link-fault-sampler.ts'
+import { LinkFaultSampler } from '../../../src/lab/run/sampling/link-fault-sampler.ts'
 import { NetworkPlan } from '../../../src/network/fault-plan.ts'
 import { takeEffects } from '../../../src/tui/prompt/line-editor.ts'
 import {

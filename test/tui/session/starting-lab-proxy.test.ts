@@ -1,7 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { describe, expect, it, vi } from 'vitest'
 import { emptyScene } from '../../../src/events/scene/scene.ts'
-import type { LabEvent } from '../../../src/lab/answer-types.ts'
+import type { LabEvent } from '../../../src/language/answer-types.ts'
 import type { LabPort } from '../../../src/tui/session/lab-interface.ts'
 import { OpeningLab } from '../../../src/tui/session/starting-lab-proxy.ts'
 import { FakeLab, healthyScene, ok } from '../fake-lab.ts'

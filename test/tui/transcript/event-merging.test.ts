@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { LabEvent } from '../../../src/lab/answer-types.ts'
+import type { LabEvent } from '../../../src/language/answer-types.ts'
 import { mergedEventText, mergeEvent } from '../../../src/tui/transcript/event-merging.ts'
 import type { EventItem, TranscriptItem } from '../../../src/tui/transcript/transcript-items.ts'
 

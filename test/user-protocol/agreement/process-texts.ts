@@ -1,9 +1,10 @@
 /** Describes a process of any engine as text, so that a comparison includes the order of keys and the kind of each byte array. */
+
+import { clusterOf } from '../../../src/protocol-sim/simulation.ts'
 import type { ScheduleRun } from '../../../src/sim/schedule/schedule-run.ts'
 import { stringifyData } from '../../../src/user-protocol/data-text.ts'
 import type { InternedState } from '../../../src/user-protocol/interned/state.ts'
 import type { Timer } from '../../../src/user-protocol/process-state.ts'
-import { clusterOf } from '../../../src/user-protocol/sim/simulation.ts'
 
 export function internedText(isUp: boolean, state: InternedState): string {
   return stringifyData([isUp, state.plain])

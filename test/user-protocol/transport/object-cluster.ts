@@ -3,7 +3,7 @@ import { loadMode } from '../../../src/modes/load-mode.ts'
 import type { RoleMachine } from '../../../src/user-protocol/machine.ts'
 import { programOf } from '../../../src/user-protocol/mode.ts'
 import type { Program } from '../../../src/user-protocol/resolved-definition.ts'
-import { folderWith } from '../loader/protocol-files.ts'
+import { folderWith } from '../../loader/protocol-files.ts'
 import { startProgram } from '../machine-harness.ts'
 
 /**

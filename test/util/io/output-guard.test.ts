@@ -50,7 +50,7 @@ it('leaves a loop of links to the writer', () => {
 
 const result = run(suite())
 const EVENT = { id: 'n1', name: 'n1/2:4', stamp: '4 n1/2:4', what: 'vote', to: null, atNs: 0, arrivedNs: null }
-const LAUNCH_SCRIPTS = 'src/course/marking/platforms/launch-scripts.ts'
+const LAUNCH_SCRIPTS = 'src/marking/platforms/launch-scripts.ts'
 const withSortedKeys = (text: string): string => JSON.stringify(Object.fromEntries(Object.entries(JSON.parse(text)).sort()), null, '\t')
 const errorReports = Object.values(outputKinds).flatMap((kind) => {
   const text = errorReport(kind, { exitCode: 2, message: 'no lab' }, {})

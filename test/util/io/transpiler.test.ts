@@ -5,8 +5,8 @@ import * as fc from 'fast-check'
 import { expect, it, vi } from 'vitest'
 import { cachedOutput } from '../../../src/util/io/transpiler/output-cache.ts'
 import { OUTPUT_VERSION, transpile } from '../../../src/util/io/transpiler/transpile.ts'
+import { folderWith } from '../../loader/protocol-files.ts'
 import { quickOr } from '../../quick-tier.ts'
-import { folderWith } from '../../user-protocol/loader/protocol-files.ts'
 
 /** `_` stands for a place where the source may break its line. Each `at(0)` gets the number of its line. */
 const STATEMENTS = [

@@ -1,6 +1,6 @@
 /** Plays the story: it gives a command, waits for the answer, and holds the run until the reader goes on. */
 import type { CommandScene } from '../../../events/scene/scene.ts'
-import type { Answer } from '../../../lab/answer-types.ts'
+import type { Answer } from '../../../language/answer-types.ts'
 import type { ToWorker } from '../../messages.ts'
 import type { LabState } from '../lab-state.ts'
 import { isInPast, speedOf } from '../shown-lab.ts'

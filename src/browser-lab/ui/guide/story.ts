@@ -1,5 +1,5 @@
 /** The README's story: a stale read in Dynamo, and its cure. */
-import type { Answer } from '../../../lab/answer-types.ts'
+import type { Answer } from '../../../language/answer-types.ts'
 
 export interface StoryStep {
   readonly line: string

@@ -1,6 +1,6 @@
 /** Searches the page's lessons. Those that `splitbrain learn` names come first, and then those that have the query's words. */
 import { isOfTheme, isOfWeek } from '../../../course/lessons/lesson-lookup.ts'
-import { findTerm } from '../../../lab/language/glossary-entry.ts'
+import { findTerm } from '../../../language/glossary-entry.ts'
 import type { MenuLesson } from '../../menu-lesson.ts'
 
 export const MAX_QUERY_LENGTH = 100

@@ -2,7 +2,7 @@
 // biome-ignore-all lint/suspicious/noArrayIndexKey: a pattern and a part are identified by their positions.
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
-import type { MovePattern, PatternPart } from '../../../lab/language/challenge/move-pattern.ts'
+import type { MovePattern, PatternPart } from '../../../language/challenge/move-pattern.ts'
 import { isNode } from '../../../protocol/endpoint-ids.ts'
 import { useClient, useLab } from '../use-lab.ts'
 import { type Choices, defaultChoices, moveOf, offersOf, withChoice } from './move-choices.ts'

@@ -1,5 +1,5 @@
 /** The student's choices for the parts of a move's pattern. No node is ever chosen for two arguments. */
-import { formatMove, type MovePattern, type PatternPart } from '../../../lab/language/challenge/move-pattern.ts'
+import { formatMove, type MovePattern, type PatternPart } from '../../../language/challenge/move-pattern.ts'
 
 /** The words of each part. A part that is left out has none. */
 export type Choices = readonly (readonly string[])[]

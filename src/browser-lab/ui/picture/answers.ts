@@ -2,9 +2,9 @@
 
 import type { CommandScene } from '../../../events/scene/scene.ts'
 import { finalReadClients } from '../../../history/final-read-clients.ts'
-import type { Answer } from '../../../lab/answer-types.ts'
-import { formatAnswer, rephraseForScreen } from '../../../lab/language/answers/answer-format.ts'
-import { BOOKKEEPING_NAMES, CONTROL_NAMES } from '../../../lab/language/command-classification.ts'
+import type { Answer } from '../../../language/answer-types.ts'
+import { formatAnswer, rephraseForScreen } from '../../../language/answers/answer-format.ts'
+import { BOOKKEEPING_NAMES, CONTROL_NAMES } from '../../../language/command-classification.ts'
 import { compareIds, isClient } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { clientsNamedBy } from '../../lesson/command-text.ts'

@@ -1,6 +1,6 @@
 /** What a client shows: its latest request, the answer to it, and the context that it holds. */
 import type { RequestScene } from '../../../events/scene/scene.ts'
-import type { Answer } from '../../../lab/answer-types.ts'
+import type { Answer } from '../../../language/answer-types.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { PictureScene } from '../../messages.ts'
 import { type CaptionLine, heldTexts, labelLine } from './node-look.ts'

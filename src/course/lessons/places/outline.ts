@@ -2,7 +2,7 @@
  * The outline of a lesson lists its headings, and the stops at which it waits for the student. An input of a stored run does not name its
  * stop, so only the outline of that version of the lesson tells how far the run has come.
  */
-import type { LabBlock, LabPart } from '../../../lab/language/lab-file/lab-file-types.ts'
+import type { LabBlock, LabPart } from '../../../language/lab-file/lab-file-types.ts'
 import { fnv1a } from '../../../util/fnv1a.ts'
 
 /** Each kind is stored as its first letter. `unknown` stands for a block or a question of which a stored run has only a digest. */

@@ -1,6 +1,7 @@
 /** The lesson player's part in a challenge: it hands the student's lines to the game, and follows the game's state. */
-import type { ChallengeLab } from '../../../lab/challenge/attempt.ts'
+
 import { withPathsFrom } from '../../../lab/commands/saved-session.ts'
+import type { ChallengeLab } from '../../../runner/challenge/attempt.ts'
 import { Game } from '../../challenges/game.ts'
 import { type GameState, roundOf } from '../../challenges/game-state.ts'
 import { savedAttackOf } from '../../challenges/saved-attack.ts'

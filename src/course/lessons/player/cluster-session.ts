@@ -3,13 +3,13 @@
  * cluster.
  */
 
-import { waitUntilReady } from '../../../lab/cluster-readiness.ts'
+import { waitUntilReady } from '../../../lab/context/cluster-readiness.ts'
 import type { Lab } from '../../../lab/lab.ts'
-import type { LabRun, LabStep } from '../../../lab/language/lab-file/lab-file-types.ts'
-import { BlockRunner } from '../../../lab/suites/block-runner.ts'
-import type { BlockState } from '../../../lab/suites/block-state.ts'
-import { IncidentCollector } from '../../../lab/suites/incident-collector.ts'
+import type { LabRun, LabStep } from '../../../language/lab-file/lab-file-types.ts'
 import type { CommandResult } from '../../../report/result.ts'
+import { BlockRunner } from '../../../runner/block-runner.ts'
+import type { BlockState } from '../../../runner/block-state.ts'
+import { IncidentCollector } from '../../../runner/incident-collector.ts'
 import type { RunClock } from '../../../util/io/run-clock.ts'
 import type { AnswerFacts } from './state.ts'
 

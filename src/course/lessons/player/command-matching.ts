@@ -1,6 +1,6 @@
 /** Decides whether a student's command matches the one a lesson asks for. Node sets are compared by their nodes, not by spelling. */
-import type { ParsedCommand, SetExpr, SetItem } from '../../../lab/language/command-ast.ts'
-import { resolveGroups, type SetContext } from '../../../lab/language/node-set-resolver.ts'
+import type { ParsedCommand, SetExpr, SetItem } from '../../../language/command-ast.ts'
+import { resolveGroups, type SetContext } from '../../../language/node-set-resolver.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { seededRandom } from '../../../protocol/random.ts'
 

@@ -1,16 +1,17 @@
 /** Runs a lesson's final checks, and saves the result in the run folder in the same format as `splitbrain run`. */
 
 import { credentialsOfRun } from '../../../drivers/run-credentials.ts'
-import { outOfScopeOf } from '../../../lab/expect/checks/check-runner.ts'
-import type { LabRun } from '../../../lab/language/lab-file/lab-file-types.ts'
+import { outOfScopeOf } from '../../../lab/expect/check-runner.ts'
+import { writeLabText, writeSuiteResult } from '../../../lab/results/result-files.ts'
+import { healthTimelineOf, operationCountsOf } from '../../../lab/results/run-totals.ts'
+import { serverResultOf } from '../../../lab/results/server-result.ts'
 import type { RunOptions } from '../../../lab/run/run-options.ts'
-import type { BlockState } from '../../../lab/suites/block-state.ts'
-import { runFinalChecks } from '../../../lab/suites/final-checks.ts'
-import type { LabSource } from '../../../lab/suites/lab-loader.ts'
-import { writeLabText, writeSuiteResult } from '../../../lab/suites/result-files.ts'
-import { serverResultOf } from '../../../lab/suites/server-result.ts'
-import { applicationResultOf, buildSuiteResult, healthTimelineOf, operationCountsOf } from '../../../lab/suites/suite-result.ts'
+import type { LabRun } from '../../../language/lab-file/lab-file-types.ts'
 import type { SuiteResult } from '../../../report/result.ts'
+import type { BlockState } from '../../../runner/block-state.ts'
+import { runFinalChecks } from '../../../runner/final-checks.ts'
+import type { LabSource } from '../../../runner/lab-loader.ts'
+import { applicationResultOf, buildSuiteResult } from '../../../runner/suite-result.ts'
 import type { LessonCluster } from './cluster-session.ts'
 
 export interface PlayedLesson {

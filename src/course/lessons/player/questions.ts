@@ -1,5 +1,5 @@
 /** Handles a lesson's multiple-choice prediction questions: choice order, the final review of wrong answers, and the score. */
-import type { Prediction } from '../../../lab/language/lab-file/lab-file-types.ts'
+import type { Prediction } from '../../../language/lab-file/lab-file-types.ts'
 import { seededRandom } from '../../../protocol/random.ts'
 import type { PlayState } from './state.ts'
 

@@ -1,5 +1,5 @@
 /** The lesson player's pure reducer: maps a state and an input to the next state and a list of effects. */
-import type { LabPart } from '../../../lab/language/lab-file/lab-file-types.ts'
+import type { LabPart } from '../../../language/lab-file/lab-file-types.ts'
 import { unreachable } from '../../../protocol/assert.ts'
 import type { CaseResult } from '../../../report/result.ts'
 import type { StudentChanges } from '../student-changes/fault-state-diff.ts'

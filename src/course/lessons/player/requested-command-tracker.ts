@@ -2,7 +2,7 @@
  * Tracks the command that a lesson asks the student to type (marked `# you:`), and classifies what the student enters while it is awaited.
  */
 import type { Lab } from '../../../lab/lab.ts'
-import type { LabStep } from '../../../lab/language/lab-file/lab-file-types.ts'
+import type { LabStep } from '../../../language/lab-file/lab-file-types.ts'
 import { PendingLessonTask } from './requested-command.ts'
 
 /**

@@ -1,12 +1,12 @@
 /** A command that the lesson asks the student to type. Completes when it is typed or skipped. */
 
-import { setContextOf } from '../../../lab/commands/command-context.ts'
+import { setContextOf } from '../../../lab/context/command-context.ts'
 import type { Lab } from '../../../lab/lab.ts'
-import type { ParsedCommand } from '../../../lab/language/command-ast.ts'
-import { innermostCommand, typedNameOf } from '../../../lab/language/command-classification.ts'
-import { isFaultOrRepair, isReadOnly } from '../../../lab/language/command-effect.ts'
-import type { LabStep } from '../../../lab/language/lab-file/lab-file-types.ts'
-import { parseLine } from '../../../lab/language/parser/command-parser.ts'
+import type { ParsedCommand } from '../../../language/command-ast.ts'
+import { innermostCommand, typedNameOf } from '../../../language/command-classification.ts'
+import { isFaultOrRepair, isReadOnly } from '../../../language/command-effect.ts'
+import type { LabStep } from '../../../language/lab-file/lab-file-types.ts'
+import { parseLine } from '../../../language/parser/command-parser.ts'
 import { deferred } from '../../../util/deferred.ts'
 import { matchCommand } from './command-matching.ts'
 

@@ -1,4 +1,4 @@
-import type { ViewName } from '../../../lab/language/lab-file/view-directive.ts'
+import type { ViewName } from '../../../language/lab-file/view-directive.ts'
 import type { PlayState } from './state.ts'
 
 /** Returns the TUI view that the latest command block asked for, or null for the default. The view stays while the student reads on. */

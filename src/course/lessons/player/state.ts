@@ -1,7 +1,7 @@
 /** The immutable state of a lesson being played, and the reducer's inputs and effects. */
 
-import type { Answer } from '../../../lab/answer-types.ts'
-import type { LabPart } from '../../../lab/language/lab-file/lab-file-types.ts'
+import type { Answer } from '../../../language/answer-types.ts'
+import type { LabPart } from '../../../language/lab-file/lab-file-types.ts'
 import type { CaseResult, CaseStatus, SuiteResult } from '../../../report/result.ts'
 import type { GameState } from '../../challenges/game-state.ts'
 import type { StudentChanges } from '../student-changes/fault-state-diff.ts'

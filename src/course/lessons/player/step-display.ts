@@ -1,6 +1,6 @@
 /** How the terminal and the page both group and word a lesson's steps. */
-import { rephraseForScreen } from '../../../lab/language/answers/answer-format.ts'
-import { isBookkeeping } from '../../../lab/language/command-classification.ts'
+import { rephraseForScreen } from '../../../language/answers/answer-format.ts'
+import { isBookkeeping } from '../../../language/command-classification.ts'
 import { printable } from '../../../util/text-width.ts'
 import type { StepProgress } from './state.ts'
 

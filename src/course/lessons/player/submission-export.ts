@@ -1,5 +1,5 @@
 /** Exports the lesson file with the student's commands and answers filled in, ready for `splitbrain mark`. */
-import { fillHandout } from '../../marking/handout-filling.ts'
+import { fillHandout } from '../handout-filling.ts'
 import type { PlayState } from './state.ts'
 
 export function lessonHasTodo({ lesson: { parts } }: PlayState): boolean {

@@ -1,8 +1,8 @@
 /** Compares two snapshots of the active faults, and derives the commands that undo a student's changes. */
 
 import type { OpenTransaction } from '../../../history/transaction-numbering.ts'
-import { commandNameOfLine } from '../../../lab/language/command-classification.ts'
 import { isEndedBy } from '../../../lab/run/fault-pairing.ts'
+import { commandNameOfLine } from '../../../language/command-classification.ts'
 import { compareIds } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { formatOpsRate } from '../../../util/units.ts'

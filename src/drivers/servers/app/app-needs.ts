@@ -1,8 +1,8 @@
 /** Checks that what an application needs is installed, so that its lab is skipped like one whose server is missing. */
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
+import { appSpecOf } from '../../../application/app-spec.ts'
 import { packagePath } from '../../../package.ts'
-import { appSpecOf } from '../../../protocol/application/app-spec.ts'
 import type { Settings } from '../../../protocol/mode.ts'
 import { commandHint, shellQuote } from '../../../util/io/command-hint.ts'
 import { ProgramNotInstalled } from '../../../util/io/environment-errors.ts'

@@ -1,8 +1,8 @@
 /** Chooses the lines of a copy's output that become events. The log file has all of it; the screen and the report get a bounded share. */
 
 import { StringDecoder } from 'node:string_decoder'
-import { printableOutput } from '../../../util/io/program-output.ts'
-import type { Secrets } from '../../../util/secrets.ts'
+import { printableOutput } from '../../../secrets/program-output.ts'
+import type { Secrets } from '../../../secrets/secrets.ts'
 
 /** A token bucket: this many lines pass at once, and then one for each interval. */
 const BURST_LINES = 6

@@ -1,5 +1,5 @@
 /** Runs the commands of one copy of the application as one program: signals reach all of them, and the end of one ends the others. */
-import type { AppCommand } from '../../../protocol/application/app-spec.ts'
+import type { AppCommand } from '../../../application/app-spec.ts'
 import { deferred } from '../../../util/deferred.ts'
 import { MAX_OUTPUT_CHARACTERS, type ProgramExit, type RunningProgram } from '../process/program-runner.ts'
 

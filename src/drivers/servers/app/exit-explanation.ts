@@ -1,6 +1,6 @@
 /** Says how a command of the application has ended, with its error and the end of its log. */
 
-import { failedJobIn } from '../../../protocol/application/background-jobs.ts'
+import { failedJobIn } from '../../../application/background-jobs.ts'
 import { describeExit } from '../../../util/io/exit-status.ts'
 import { quotation } from '../../../util/quotation.ts'
 import type { ApplicationExit } from '../../driver.ts'

@@ -5,9 +5,9 @@
 import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { EndpointId } from '../../../protocol/machine.ts'
+import { maskedLogName, printableOutput } from '../../../secrets/program-output.ts'
+import type { Secrets } from '../../../secrets/secrets.ts'
 import { readFileTail } from '../../../util/io/file-tail.ts'
-import { maskedLogName, printableOutput } from '../../../util/io/program-output.ts'
-import type { Secrets } from '../../../util/secrets.ts'
 
 /** More than a report shows, so that the report can tell when earlier output is left out. */
 const TAIL_BYTES = 49_152

@@ -1,15 +1,15 @@
 /** Runs one plain server of a store that the application needs beside the servers under test, such as the Redis of a PostgreSQL lab. */
 
 import { join } from 'node:path'
+import { appSpecOf } from '../../../application/app-spec.ts'
+import { otherStoresOf, STORE_VARIABLES, type Store } from '../../../application/stores.ts'
 import type { LauncherContext } from '../../../cluster/node-handle.ts'
 import { keepsData } from '../../../modes/servers/settings.ts'
 import { RunAddresses } from '../../../network/tcp/run-addresses.ts'
-import { appSpecOf } from '../../../protocol/application/app-spec.ts'
-import { otherStoresOf, STORE_VARIABLES, type Store } from '../../../protocol/application/stores.ts'
 import { PASS_ENV, uniteNames } from '../../../protocol/program-environment.ts'
+import { printableOutput } from '../../../secrets/program-output.ts'
 import { messageOf } from '../../../util/error-message.ts'
 import { EnvironmentFailure, NodeDidNotStart } from '../../../util/io/environment-errors.ts'
-import { printableOutput } from '../../../util/io/program-output.ts'
 import { DirectServers } from '../direct-servers.ts'
 import { Host } from '../host.ts'
 import { findProgram } from '../program-lookup.ts'

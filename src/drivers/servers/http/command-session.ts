@@ -1,10 +1,10 @@
 /** Performs a read that is a shell line, such as a query of the database. */
 
-import { LINES } from '../../../protocol/application/answer-statements.ts'
-import { isCredentialName } from '../../../protocol/application/credential-search.ts'
-import { parseJson } from '../../../protocol/application/json-path.ts'
+import { LINES } from '../../../protocol/answer-statements.ts'
 import type { EndpointId, Operation } from '../../../protocol/machine.ts'
+import { isCredentialName } from '../../../secrets/credential-search.ts'
 import { describeExit } from '../../../util/io/exit-status.ts'
+import { parseJson } from '../../../util/json-path.ts'
 import type { ScriptExit, ScriptRequest } from '../../driver.ts'
 import type { ClientContext, Outcome, Session } from '../types.ts'
 import { MAX_ANSWER_BYTES, TOO_LARGE } from './exchange.ts'

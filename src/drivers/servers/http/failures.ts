@@ -1,8 +1,8 @@
 /** The outcomes of requests whose answers do not serve. */
 
 import { UNUSABLE } from '../../../models/id-workload.ts'
+import type { Secrets } from '../../../secrets/secrets.ts'
 import { quotation } from '../../../util/quotation.ts'
-import type { Secrets } from '../../../util/secrets.ts'
 import type { Outcome } from '../types.ts'
 import { type HttpAnswer, redirectOf } from './exchange.ts'
 

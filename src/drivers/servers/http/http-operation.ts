@@ -1,9 +1,9 @@
 /** Performs a write or a read of `models/id-workload.ts` as the HTTP requests that the user has described. */
 
 import { WRITE } from '../../../models/id-workload.ts'
-import { parseJson } from '../../../protocol/application/json-path.ts'
 import type { EndpointId, Operation } from '../../../protocol/machine.ts'
 import type { HttpRequestTemplate, HttpWorkload, ReadDescription } from '../../../protocol/mode.ts'
+import { parseJson } from '../../../util/json-path.ts'
 import { quotation } from '../../../util/quotation.ts'
 import type { Outcome } from '../types.ts'
 import { type HttpAnswer, type HttpRequest, MAX_ANSWER_BYTES, redirectOf, TOO_LARGE } from './exchange.ts'

@@ -1,5 +1,5 @@
 /** Without `ids`, infers the records of a page from the places at which the run's ids stand, and says what stays ambiguous. */
-import { membersOf } from '../../../protocol/application/json-path.ts'
+import { membersOf } from '../../../util/json-path.ts'
 import { distinctIds, findIds, type Page } from './listed-ids.ts'
 import { maskVariableWords } from './success.ts'
 

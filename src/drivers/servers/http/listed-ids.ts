@@ -1,7 +1,7 @@
 /** Finds the ids that this run wrote in one page of a read, at the place that the user has stated. */
 import { ID_DIGITS } from '../../../models/id-workload.ts'
-import type { Selector } from '../../../protocol/application/answer-statements.ts'
-import { select } from '../../../protocol/application/json-path.ts'
+import type { Selector } from '../../../protocol/answer-statements.ts'
+import { select } from '../../../util/json-path.ts'
 
 export interface Page {
   readonly body: string

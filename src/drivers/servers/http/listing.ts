@@ -1,9 +1,9 @@
 /** Joins the pages of a read into its outcome: the ids, once for each record, and the `ListingFacts` that the checkers need. */
 
 import type { ListingFacts } from '../../../models/id-workload.ts'
-import type { Selector } from '../../../protocol/application/answer-statements.ts'
+import type { Selector } from '../../../protocol/answer-statements.ts'
 import type { ReadDescription } from '../../../protocol/mode.ts'
-import type { Secrets } from '../../../util/secrets.ts'
+import type { Secrets } from '../../../secrets/secrets.ts'
 import type { Outcome } from '../types.ts'
 import { excerptOf, UnusableAnswer } from './failures.ts'
 import { inferRecords } from './inferred-records.ts'

@@ -1,7 +1,7 @@
 /** Finds the request for the next page of a read. */
 import { isDeepStrictEqual } from 'node:util'
-import { isRecord, parseJson, select } from '../../../protocol/application/json-path.ts'
 import type { ReadDescription } from '../../../protocol/mode.ts'
+import { isRecord, parseJson, select } from '../../../util/json-path.ts'
 import type { HttpAnswer, HttpRequest } from './exchange.ts'
 import { UnusableAnswer } from './failures.ts'
 import { type Page, selectRecords } from './listed-ids.ts'

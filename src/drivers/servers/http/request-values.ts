@@ -1,5 +1,5 @@
 /** Puts the id of a write, and the values of `setup` and of the login, into a request or a command. Other text in braces stays. */
-import { protectSelections } from '../../../protocol/application/graphql-selections.ts'
+import { protectSelections } from '../../../application/graphql-selections.ts'
 import type { HttpRequestTemplate } from '../../../protocol/mode.ts'
 import type { HttpRequest } from './exchange.ts'
 import { UnusableAnswer } from './failures.ts'

@@ -1,6 +1,6 @@
 /** Suggests a value of `success` that accepts the usual answer to a write, and rejects an unusual one. */
-import { parseSuccess } from '../../../protocol/application/answer-statements.ts'
-import { membersOf, parseJson } from '../../../protocol/application/json-path.ts'
+import { parseSuccess } from '../../../protocol/answer-statements.ts'
+import { membersOf, parseJson } from '../../../util/json-path.ts'
 import type { HttpAnswer } from './exchange.ts'
 import { meetsSuccess } from './success.ts'
 

@@ -1,7 +1,7 @@
 /** Decides whether an answer reports success: by the user's statement, or else by the answers to the writes before any fault. */
 import { isDeepStrictEqual } from 'node:util'
-import type { JsonCondition, Success } from '../../../protocol/application/answer-statements.ts'
-import { isRecord, membersOf, parseJson, select } from '../../../protocol/application/json-path.ts'
+import type { JsonCondition, Success } from '../../../protocol/answer-statements.ts'
+import { isRecord, membersOf, parseJson, select } from '../../../util/json-path.ts'
 import { type HttpAnswer, redirectOf } from './exchange.ts'
 
 /** So many answers show which values differ from write to write. More would raise the chance that an error is among them. */

@@ -1,15 +1,15 @@
 /** Executes `clock` and `disk`: clock skew, clock drift and disk faults on individual nodes. */
 
 import type { FileFault } from '../../../cluster/file-faults.ts'
+import type { ParsedCommand } from '../../../language/command-ast.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { type ClockFault, type DiskFault, NO_CLOCK_FAULT, NO_DISK_FAULT } from '../../../runtime/process/ipc-messages.ts'
 import { escapeControls } from '../../../util/control-characters.ts'
+import { type CommandScope, endingHint, hasDisk, rememberLastTargets, resolveNodes } from '../../context/command-context.ts'
 import { CLOCK_ADVICE, clockEffect, DISK_ADVICE, diskEffect } from '../../exercised/fault-effects.ts'
-import type { ParsedCommand } from '../../language/command-ast.ts'
+import { type CommandOutcome, ok, Refusal, report } from '../../run/command-outcome.ts'
 import type { Run } from '../../run/run.ts'
 import type { Reversal } from '../../run/undo-stack.ts'
-import { type CommandScope, endingHint, hasDisk, rememberLastTargets, resolveNodes } from '../command-context.ts'
-import { type CommandOutcome, ok, Refusal, report } from '../command-outcome.ts'
 import { faultRecord } from './fault-records.ts'
 import { HALT_TIMEOUT_MS } from './recover-command.ts'
 import { recordForUndo, recordNodeFault } from './undo-command.ts'

@@ -1,7 +1,7 @@
 /** Describes the faults and repairs that commands made, for the history and the event stream. */
 import type { Fault, FaultEvent } from '../../../history/event-types.ts'
-import type { CommandBody, ParsedCommand } from '../../language/command-ast.ts'
-import { type CommandParts, partsOf } from '../../language/command-parts.ts'
+import type { CommandBody, ParsedCommand } from '../../../language/command-ast.ts'
+import { type CommandParts, partsOf } from '../../../language/command-parts.ts'
 
 /** The answer of a `recover` that found nothing to undo. */
 export const NOTHING_BROKEN = 'nothing is broken'

@@ -1,7 +1,7 @@
 /** Executes `lie` and `honest`. */
-import type { LieCommand } from '../../language/command-ast.ts'
-import { type CommandScope, endingHint, rememberLastTargets, resolveNodes } from '../command-context.ts'
-import { type CommandOutcome, ok, refused } from '../command-outcome.ts'
+import type { LieCommand } from '../../../language/command-ast.ts'
+import { type CommandScope, endingHint, rememberLastTargets, resolveNodes } from '../../context/command-context.ts'
+import { type CommandOutcome, ok, refused } from '../../run/command-outcome.ts'
 import { faultRecord } from './fault-records.ts'
 import { recordNodeFault } from './undo-command.ts'
 

@@ -1,13 +1,13 @@
 /** Executes network fault commands such as `partition`: updates the set of link faults, then applies it to the relay at once. */
 
 import type { Fault } from '../../../history/event-types.ts'
+import type { LinkExpr, NetworkCommand } from '../../../language/command-ast.ts'
+import { clearsLinks } from '../../../language/command-classification.ts'
 import { plural } from '../../../util/plural.ts'
+import { type CommandScope, endingHint, rememberLastTargets, resolveNodeGroups, resolveNodes } from '../../context/command-context.ts'
 import { NETWORK_ADVICE, networkEffect } from '../../exercised/fault-effects.ts'
-import type { LinkExpr, NetworkCommand } from '../../language/command-ast.ts'
-import { clearsLinks } from '../../language/command-classification.ts'
+import { type CommandOutcome, ok, Refusal } from '../../run/command-outcome.ts'
 import type { NetworkChange } from '../../run/network-edits.ts'
-import { type CommandScope, endingHint, rememberLastTargets, resolveNodeGroups, resolveNodes } from '../command-context.ts'
-import { type CommandOutcome, ok, Refusal } from '../command-outcome.ts'
 import { faultRecord, linkFaultRecord } from './fault-records.ts'
 import { type NetworkRepair, recordNetworkFault } from './undo-command.ts'
 

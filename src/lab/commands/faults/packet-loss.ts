@@ -1,7 +1,7 @@
 /** What the loss of TCP packets in a cut means for the answers of commands. */
-import type { ParsedCommand } from '../../language/command-ast.ts'
-import type { CommandScope } from '../command-context.ts'
-import type { CommandOutcome } from '../command-outcome.ts'
+import type { ParsedCommand } from '../../../language/command-ast.ts'
+import type { CommandScope } from '../../context/command-context.ts'
+import type { CommandOutcome } from '../../run/command-outcome.ts'
 
 /** Delays the answer of a command that ended a cut until the connections carry bytes again. The steps of `chaos` keep their schedule. */
 export async function afterRetransmissions({ run, author, signal }: CommandScope, outcome: CommandOutcome): Promise<CommandOutcome> {

@@ -1,17 +1,17 @@
 /** Executes `kill`, `restart`, `sleep`, `wake`, `powercut` and `wipe` on node processes. */
 
+import { appIds } from '../../../application/app-spec.ts'
 import type { UnsyncedLoss } from '../../../cluster/disk-faults.ts'
-import { appIds } from '../../../protocol/application/app-spec.ts'
+import type { ProcessCommand } from '../../../language/command-ast.ts'
+import type { CommandTraits } from '../../../language/command-effect.ts'
 import { compareIds } from '../../../protocol/endpoint-ids.ts'
 import { leaderLabelsOf } from '../../../protocol/leader-labels.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { NodeView } from '../../../protocol/mode.ts'
 import { plural } from '../../../util/plural.ts'
-import type { ProcessCommand } from '../../language/command-ast.ts'
-import type { CommandTraits } from '../../language/command-effect.ts'
-import { type CommandScope, endingHint, type ResolvedSet, rememberLastTargets, resolveNodes } from '../command-context.ts'
-import { type CommandOutcome, ok, Refusal } from '../command-outcome.ts'
-import { noteOnce, withReportedNote } from '../reported-note.ts'
+import { type CommandScope, endingHint, type ResolvedSet, rememberLastTargets, resolveNodes } from '../../context/command-context.ts'
+import { noteOnce, withReportedNote } from '../../context/reported-note.ts'
+import { type CommandOutcome, ok, Refusal } from '../../run/command-outcome.ts'
 import { faultRecord } from './fault-records.ts'
 import { recordForUndo, recordNodeFault } from './undo-command.ts'
 
@@ -36,7 +36,7 @@ export async function executeProcess(scope: CommandScope, command: ProcessComman
   const workload = scope.run.mode.data?.http
   const stopsCopy = !['sleep', 'wake'].includes(command.name) && resolved.ids.some((id) => workload?.copies?.includes(id))
   if (workload === undefined || !stopsCopy) return execute()
-  return (await import('../../expect/checks/read-recovery.ts')).stopAfterJudgingRead(scope, workload, resolved.ids, execute)
+  return (await import('../../application/read-recovery.ts')).stopAfterJudgingRead(scope, workload, resolved.ids, execute)
 }
 
 async function perform(scope: CommandScope, command: ProcessCommand & CommandTraits, resolved: ResolvedSet): Promise<CommandOutcome> {

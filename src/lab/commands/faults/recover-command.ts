@@ -1,15 +1,15 @@
 /** Executes `recover`: undoes all faults, waits for health, and reports what it did. */
 
+import { displayedReason } from '../../../language/answers/failure-reason-rewording.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { NodeView } from '../../../protocol/mode.ts'
 import { recoveryTimeOf } from '../../../protocol/recovery-time.ts'
 import { NO_CLOCK_FAULT, NO_DISK_FAULT } from '../../../runtime/process/ipc-messages.ts'
-import { displayedReason } from '../../language/answers/failure-reason-rewording.ts'
+import { abortableDelay, type CommandAuthor, type CommandScope } from '../../context/command-context.ts'
 import { describeClockFaults, describeDiskFaults } from '../../run/active-faults.ts'
+import { type CommandOutcome, fail, ok, outcomeOfError } from '../../run/command-outcome.ts'
 import { cannotVoteText, deadEndOf, nodesWithLostDisk } from '../../run/dead-end.ts'
 import type { Run } from '../../run/run.ts'
-import { abortableDelay, type CommandAuthor, type CommandScope } from '../command-context.ts'
-import { type CommandOutcome, fail, ok, outcomeOfError } from '../command-outcome.ts'
 import { endOpenTransactions } from '../transactions/open-transactions.ts'
 import { faultRecord, NOTHING_BROKEN } from './fault-records.ts'
 

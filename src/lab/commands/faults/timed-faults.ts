@@ -1,14 +1,14 @@
 /** Executes the option `for=`, which ends a fault, a load or chaos after a time. */
 
+import type { ParsedCommand } from '../../../language/command-ast.ts'
+import { partsOf } from '../../../language/command-parts.ts'
+import { parseLine } from '../../../language/parser/command-parser.ts'
 import { messageOf } from '../../../util/error-message.ts'
-import type { LabPort } from '../../lab-interface.ts'
-import type { ParsedCommand } from '../../language/command-ast.ts'
-import { partsOf } from '../../language/command-parts.ts'
-import { parseLine } from '../../language/parser/command-parser.ts'
+import { beginChange, changeKindOf, scheduleChange } from '../../context/changes.ts'
+import type { CommandScope, RunningGenerator, TimeLimit } from '../../context/command-context.ts'
+import type { CommandOutcome } from '../../run/command-outcome.ts'
 import type { ReversibleFault } from '../../run/undo-stack.ts'
-import { beginChange, changeKindOf, scheduleChange } from '../changes.ts'
-import type { CommandScope, RunningGenerator, TimeLimit } from '../command-context.ts'
-import type { CommandOutcome } from '../command-outcome.ts'
+import type { LabPort } from '../lab-interface.ts'
 import { runAndReport } from '../scheduling-commands.ts'
 
 /** Runs a command, and schedules the end of what it began. The end comes even if the lab block has ended, and `reset` cancels it. */

@@ -1,10 +1,10 @@
 /** Executes `undo`, and lets the fault commands record how each fault is reversed. */
 import type { EndpointId } from '../../../protocol/machine.ts'
+import type { CommandScope } from '../../context/command-context.ts'
+import { type CommandOutcome, ok, refused } from '../../run/command-outcome.ts'
 import type { FaultedValue, FaultLayer } from '../../run/fault-layers.ts'
 import type { NetworkEdit } from '../../run/network-edits.ts'
 import type { InjectedFault, Reversal } from '../../run/undo-stack.ts'
-import type { CommandScope } from '../command-context.ts'
-import { type CommandOutcome, ok, refused } from '../command-outcome.ts'
 import { faultRecord } from './fault-records.ts'
 
 export async function executeUndo({ run }: CommandScope): Promise<CommandOutcome> {

@@ -2,12 +2,13 @@
  * Executes `join`, `leave`, `promote` and `transfer` for modes that keep membership in the replicated log. Requests are retried at the
  * leader. No handoff is needed, because a majority already has the departing node's data.
  */
+
+import type { MembershipCommand } from '../../../language/command-ast.ts'
 import type { EndpointId, OperationResult } from '../../../protocol/machine.ts'
-import type { MembershipCommand } from '../../language/command-ast.ts'
+import { type CommandScope, resolveOneNode } from '../../context/command-context.ts'
+import { type CommandOutcome, fail, ok, Refusal, unknown } from '../../run/command-outcome.ts'
 import type { MembershipOperation } from '../../run/membership/membership-client.ts'
 import { addNode } from '../../run/membership/node-lifecycle.ts'
-import { type CommandScope, resolveOneNode } from '../command-context.ts'
-import { type CommandOutcome, fail, ok, Refusal, unknown } from '../command-outcome.ts'
 import {
   errorCodeOf,
   errorReasonOf,

@@ -1,10 +1,10 @@
 /** Dispatches the membership commands, and executes `join` for ring membership: starts a process and asks a seed node to admit it. */
 
+import type { MembershipCommand } from '../../../language/command-ast.ts'
 import type { EndpointId, OperationResult } from '../../../protocol/machine.ts'
-import type { MembershipCommand } from '../../language/command-ast.ts'
+import { type CommandScope, resolveOneNode } from '../../context/command-context.ts'
+import { type CommandOutcome, fail, Refusal } from '../../run/command-outcome.ts'
 import { addNode } from '../../run/membership/node-lifecycle.ts'
-import { type CommandScope, resolveOneNode } from '../command-context.ts'
-import { type CommandOutcome, fail, Refusal } from '../command-outcome.ts'
 import { executeLogBasedMembership } from './log-based-membership.ts'
 import {
   errorCodeOf,

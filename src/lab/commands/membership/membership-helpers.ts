@@ -1,13 +1,13 @@
 /** Helpers shared by the membership commands: choosing nodes, refusing invalid changes and reading error results. */
 
+import { displayedReason } from '../../../language/answers/failure-reason-rewording.ts'
 import { isNode } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId, OperationResult } from '../../../protocol/machine.ts'
-import { displayedReason } from '../../language/answers/failure-reason-rewording.ts'
+import type { CommandScope } from '../../context/command-context.ts'
+import { withReportedNote } from '../../context/reported-note.ts'
+import { type CommandOutcome, ok, Refusal, unknown } from '../../run/command-outcome.ts'
 import { retireNode } from '../../run/membership/node-lifecycle.ts'
 import type { Run } from '../../run/run.ts'
-import type { CommandScope } from '../command-context.ts'
-import { type CommandOutcome, ok, Refusal, unknown } from '../command-outcome.ts'
-import { withReportedNote } from '../reported-note.ts'
 
 /**
  * Stops a node's process while holding the node's lock. The data handoff before it is not locked, so that `kill` still works during the

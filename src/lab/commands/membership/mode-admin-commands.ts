@@ -1,16 +1,16 @@
 /** Executes a mode's administrative commands, such as `promote n2`. A client sends them, so a partition can block them. */
 
+import type { DataOptions } from '../../../language/command-ast.ts'
+import { MAX_NODES } from '../../../language/setting-parser.ts'
 import { abbreviateIds } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { CommandOfKind } from '../../../protocol/mode.ts'
 import type { JsonObject } from '../../../util/exact-json.ts'
 import { formatDuration } from '../../../util/units.ts'
-import type { DataOptions } from '../../language/command-ast.ts'
-import { MAX_NODES } from '../../language/setting-parser.ts'
+import type { CommandScope } from '../../context/command-context.ts'
+import { type CommandOutcome, fail, ok, Refusal, unknown } from '../../run/command-outcome.ts'
 import { addNode, retireNode } from '../../run/membership/node-lifecycle.ts'
 import type { Run } from '../../run/run.ts'
-import type { CommandScope } from '../command-context.ts'
-import { type CommandOutcome, fail, ok, Refusal, unknown } from '../command-outcome.ts'
 import { failureOutcome, invokeOperation } from '../data-commands.ts'
 import { errorReasonOf, withBridgeNote } from './membership-helpers.ts'
 

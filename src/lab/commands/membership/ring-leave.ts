@@ -2,12 +2,13 @@
  * Executes `leave` and `remove` on a ring, then stops the node. `leave` waits for the node to hand off its data, unless it is dead;
  * `remove` does not wait.
  */
+
+import type { MembershipCommand } from '../../../language/command-ast.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
-import type { MembershipCommand } from '../../language/command-ast.ts'
+import { type CommandScope, resolveOneNode } from '../../context/command-context.ts'
+import { type CommandOutcome, fail, ok, Refusal, unknown } from '../../run/command-outcome.ts'
 import type { LeaveOutcome } from '../../run/membership/leave-tracker.ts'
 import { retireNode } from '../../run/membership/node-lifecycle.ts'
-import { type CommandScope, resolveOneNode } from '../command-context.ts'
-import { type CommandOutcome, fail, ok, Refusal, unknown } from '../command-outcome.ts'
 import {
   errorCodeOf,
   errorReasonOf,

@@ -3,14 +3,14 @@
  * member that forgets its votes may break any guarantee.
  */
 import { AFTER_START, type MemberChange } from '../../../drivers/operator.ts'
+import type { MembershipCommand } from '../../../language/command-ast.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { LinkedAbortSignal } from '../../../util/io/linked-abort-signal.ts'
-import type { MembershipCommand } from '../../language/command-ast.ts'
+import { type CommandScope, resolveOneNode } from '../../context/command-context.ts'
+import { type CommandOutcome, ok, Refusal, unknown } from '../../run/command-outcome.ts'
 import { addNode } from '../../run/membership/node-lifecycle.ts'
 import type { Run } from '../../run/run.ts'
 import { numberOfSeed, operatorOf, refuseOtherRole, resolveOtherNode, runAction, runningPeers } from '../action-command.ts'
-import { type CommandScope, resolveOneNode } from '../command-context.ts'
-import { type CommandOutcome, ok, Refusal, unknown } from '../command-outcome.ts'
 import { joined, resolveJoiningNode, retireUnderLock } from './membership-helpers.ts'
 
 const DEFAULT_TIMEOUT_MS = 120_000

@@ -2,10 +2,10 @@
  * Ends a script's command that waits for stopped time, since the line that would resume time can never run. Whether a command waits depends
  * on the cluster's state, as with `expect … within`, so the guard watches it and does not predict it.
  */
-import type { ParsedCommand } from '../../language/command-ast.ts'
-import { builtInName } from '../../language/commands/command-table.ts'
+import type { ParsedCommand } from '../../../language/command-ast.ts'
+import { builtInName } from '../../../language/commands/command-table.ts'
+import { UsageError } from '../../../util/usage-error.ts'
 import type { Run } from '../../run/run.ts'
-import { UsageError } from '../../usage-error.ts'
 
 /** A command gets 3 s of the host. They are counted in ticks, so that a stall of the host counts only once. */
 const TICK_MS = 100

@@ -1,16 +1,17 @@
 /** Executes `step`, `pending` and `drop`, in the words of the step debugger. */
+
+import type { StepCommand } from '../../../language/command-ast.ts'
+import { builtInName } from '../../../language/commands/command-table.ts'
 import { messageLabel, readableBody } from '../../../protocol/message-display.ts'
 import { describeDatagram, messagesOfDatagram } from '../../../runtime/node/wire/datagram-summary.ts'
 import { toShownData } from '../../../sim/schedule/shown-data.ts'
 import { formatNamedMessage } from '../../../user-protocol/step-text.ts'
 import { escapeControls } from '../../../util/control-characters.ts'
 import { plural } from '../../../util/plural.ts'
-import type { StepCommand } from '../../language/command-ast.ts'
-import { builtInName } from '../../language/commands/command-table.ts'
+import type { CommandScope } from '../../context/command-context.ts'
+import { type CommandOutcome, ok, Refusal, report } from '../../run/command-outcome.ts'
 import type { Run } from '../../run/run.ts'
-import type { PendingMessage } from '../../sampling/pending-messages.ts'
-import type { CommandScope } from '../command-context.ts'
-import { type CommandOutcome, ok, Refusal, report } from '../command-outcome.ts'
+import type { PendingMessage } from '../../run/sampling/pending-messages.ts'
 import { faultRecord } from '../faults/fault-records.ts'
 import { MAX_STEP_MS, type StepResult, settle, stepTime } from './time-stepper.ts'
 

@@ -4,9 +4,9 @@
  */
 import type { EndpointId, NextWork } from '../../../protocol/machine.ts'
 import { afterSocketReads } from '../../../util/io/udp-socket.ts'
+import type { CommandScope } from '../../context/command-context.ts'
 import type { Run } from '../../run/run.ts'
-import type { MessageChange } from '../../sampling/pending-messages.ts'
-import type { CommandScope } from '../command-context.ts'
+import type { MessageChange } from '../../run/sampling/pending-messages.ts'
 
 /** The lab time after which a step gives up. It is above the default timeouts of nodes and clients. */
 export const MAX_STEP_MS = 5_000

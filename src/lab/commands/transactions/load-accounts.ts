@@ -2,8 +2,8 @@
 import { finalReadClients } from '../../../history/final-read-clients.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { accountKeys, OPENING_BALANCE } from '../../../workload/load/transaction-load.ts'
+import { type CommandOutcome, fail } from '../../run/command-outcome.ts'
 import type { Run } from '../../run/run.ts'
-import { type CommandOutcome, fail } from '../command-outcome.ts'
 
 /** Gives each absent account its opening balance. Resolves to null, or to the failure of `load start` if an account cannot be opened. */
 export async function openAccounts(run: Run, count: number, timeoutMs: number): Promise<CommandOutcome | null> {

@@ -1,9 +1,10 @@
 /** Shows and ends the interactive transactions that the lab's clients have open. The history recorder keeps track of them. */
+
+import type { DataCommand, ModeCommand, TransactionCommand } from '../../../language/command-ast.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
-import type { DataCommand, ModeCommand, TransactionCommand } from '../../language/command-ast.ts'
+import type { CommandOutcome } from '../../run/command-outcome.ts'
 import type { Run } from '../../run/run.ts'
 import { FIRST_CLIENT } from '../../run/run-options.ts'
-import type { CommandOutcome } from '../command-outcome.ts'
 
 /** Long enough for a replica group to elect a leader and finish a held commit. */
 const END_TIMEOUT_MS = 10_000

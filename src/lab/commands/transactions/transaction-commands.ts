@@ -1,9 +1,10 @@
 /** Executes `begin`, `commit`, `abort`, `go`, `pay`, `total` and `txn`, each as one client operation, and words their answers. */
+
+import type { TransactionCommand } from '../../../language/command-ast.ts'
 import type { ListStep } from '../../../models/transactions.ts'
 import type { OperationResult } from '../../../protocol/machine.ts'
-import type { TransactionCommand } from '../../language/command-ast.ts'
-import type { CommandScope } from '../command-context.ts'
-import { type CommandOutcome, ok, Refusal, value } from '../command-outcome.ts'
+import type { CommandScope } from '../../context/command-context.ts'
+import { type CommandOutcome, ok, Refusal, value } from '../../run/command-outcome.ts'
 import { failureOutcome, invokeOperation } from '../data-commands.ts'
 import { adviceWithoutTransaction, clientOfCommand, heldClients, withTransactionNote } from './open-transactions.ts'
 

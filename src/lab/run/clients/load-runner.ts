@@ -6,7 +6,7 @@ import type { HistoryRecorder, RecorderSource } from '../../../history/recorder.
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { onlyWritesValues } from '../../../workload/load/operation-generator.ts'
 import type { Drain, LoadGenerator, LoadOptions, LoadPlan, LoadReport } from '../../../workload/types.ts'
-import { Refusal } from '../../commands/command-outcome.ts'
+import { Refusal } from '../command-outcome.ts'
 import { LoadSchedule } from './load-schedule.ts'
 import { pairLoadEvents } from './operation-reports.ts'
 

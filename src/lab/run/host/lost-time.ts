@@ -2,8 +2,8 @@
 import { PROBE_TIMEOUT_MS } from '../../../cluster/health/health-probe.ts'
 import type { Stall } from '../../../report/result.ts'
 import { coveredMs, labMsOf, SIGNIFICANT_STALL_MS, type Span, STARVED_SHARE, spanOf, stalledMs, unionOf } from '../../../report/stalls.ts'
-import { effectTimeMs } from '../../expect/effect-time.ts'
-import { firstSuccessNs } from '../../expect/history-queries.ts'
+import { effectTimeMs } from '../effect-time.ts'
+import { firstSuccessNs } from '../history-queries.ts'
 import type { Run } from '../run.ts'
 
 export class LostTime {

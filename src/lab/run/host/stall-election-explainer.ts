@@ -3,8 +3,8 @@
  * a bug.
  */
 import type { LabEvent } from '../../../events/event-types.ts'
-import { commandNameOfLine } from '../../language/command-classification.ts'
-import { typeOfNodeEvent } from '../../session.ts'
+import { typeOfNodeEvent } from '../../../events/node-event-type.ts'
+import { commandNameOfLine } from '../../../language/command-classification.ts'
 
 /** A stall explains an election if the two are at most this far apart, in either order. A stall may be reported up to 1 s after it ends. */
 const CORRELATION_WINDOW_NS = 1.5e9

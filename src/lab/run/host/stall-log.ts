@@ -1,10 +1,10 @@
 /** Keeps what is needed to decide whether a stall explains a failure: a run's stalls, and when its faults deposed a leader or allowed no service. */
 import type { LabEvent } from '../../../events/event-types.ts'
+import { typeOfNodeEvent } from '../../../events/node-event-type.ts'
 import type { FaultEvent } from '../../../history/event-types.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { Stall } from '../../../report/result.ts'
 import type { Span } from '../../../report/stalls.ts'
-import { typeOfNodeEvent } from '../../session.ts'
 
 const MAX_STALLS = 10_000
 

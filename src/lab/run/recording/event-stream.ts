@@ -2,9 +2,9 @@
 
 import { closeSync, openSync, write } from 'node:fs'
 import { isSample } from '../../../events/event-types.ts'
-import type { Credentials } from '../../../protocol/application/credentials.ts'
-import { Secrets } from '../../../util/secrets.ts'
-import type { LabEvent } from '../../answer-types.ts'
+import type { LabEvent } from '../../../language/answer-types.ts'
+import type { Credentials } from '../../../secrets/credentials.ts'
+import { Secrets } from '../../../secrets/secrets.ts'
 
 const MAX_RECENT_EVENTS = 5_000
 /** The flush interval, which bounds the events lost if the lab is killed. */

@@ -1,8 +1,8 @@
 /** Records how the programs' logs grow. Logs have times in any format or none, so only this tells which lines belong to a moment. */
 import { appendFileSync, readdirSync, statSync } from 'node:fs'
 import { basename, join } from 'node:path'
+import { maskedLogName } from '../../../secrets/program-output.ts'
 import { attempt } from '../../../util/attempt.ts'
-import { maskedLogName } from '../../../util/io/program-output.ts'
 import type { EventStream } from './event-stream.ts'
 import type { RunFolder } from './run-folder.ts'
 

@@ -6,10 +6,10 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { LabEvent } from '../../../events/event-types.ts'
-import { membersOf, parseJson } from '../../../protocol/application/json-path.ts'
 import { fatalLineOf } from '../../../protocol/fatal-line.ts'
 import type { Settings } from '../../../protocol/mode.ts'
 import { attempt } from '../../../util/attempt.ts'
+import { membersOf, parseJson } from '../../../util/json-path.ts'
 
 export const MASKED_SETTINGS_FILE = 'masked-settings.json'
 

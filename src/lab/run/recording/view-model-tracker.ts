@@ -8,11 +8,11 @@ import { reduceScene } from '../../../events/scene/scene-reducer.ts'
 import type { InvariantRow } from '../../../protocol/display-types.ts'
 import { initialNodeIds } from '../../../protocol/endpoint-ids.ts'
 import type { PictureSource } from '../../../protocol/mode-picture.ts'
-import type { DepartureSampler } from '../../sampling/departure-sampler.ts'
-import { RunSampler } from '../../sampling/run-sampler.ts'
 import type { HostMonitor } from '../host/host-monitor.ts'
 import type { RunPort } from '../run-interface.ts'
 import type { RunOptions } from '../run-options.ts'
+import type { DepartureSampler } from '../sampling/departure-sampler.ts'
+import { RunSampler } from '../sampling/run-sampler.ts'
 import type { EventStream } from './event-stream.ts'
 
 export class SceneTracker {

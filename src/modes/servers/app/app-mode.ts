@@ -1,7 +1,7 @@
 /** Adds the user's application to a mode with real servers: its settings, and its copies as helper processes. */
 
-import { APP_SETTINGS, AppSpecError, appIds, appSpecOf, hasApp } from '../../../protocol/application/app-spec.ts'
-import { findUnsuppliedVariable } from '../../../protocol/application/stores.ts'
+import { APP_SETTINGS, AppSpecError, appIds, appSpecOf, hasApp } from '../../../application/app-spec.ts'
+import { findUnsuppliedVariable } from '../../../application/stores.ts'
 import type { HelperKind, Mode, Settings } from '../../../protocol/mode.ts'
 import { withHttpWorkload } from '../http-mode.ts'
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { AppOutput } from '../../../../src/drivers/servers/app/app-output.ts'
-import { Secrets } from '../../../../src/util/secrets.ts'
+import { Secrets } from '../../../../src/secrets/secrets.ts'
 
 const PASSWORD = '0123456789abcdef'.repeat(2)
 

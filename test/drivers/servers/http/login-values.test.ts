@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest'
+import { parseWrite } from '../../../../src/application/http-requests.ts'
+import { parseLogin } from '../../../../src/application/login-steps.ts'
 import { UnusableAnswer } from '../../../../src/drivers/servers/http/failures.ts'
 import { printedValues, valueOfText } from '../../../../src/drivers/servers/http/login/kept-values.ts'
 import { fillCommand, fillRequest } from '../../../../src/drivers/servers/http/request-values.ts'
-import { parseSelector, RequestError } from '../../../../src/protocol/application/answer-statements.ts'
-import { parseWrite } from '../../../../src/protocol/application/http-requests.ts'
-import { parseLogin } from '../../../../src/protocol/application/login-steps.ts'
-import { Secrets } from '../../../../src/util/secrets.ts'
+import { parseSelector, RequestError } from '../../../../src/protocol/answer-statements.ts'
+import { Secrets } from '../../../../src/secrets/secrets.ts'
 
 const VALUES = new Map(Object.entries({ id: '1', token: 'a "b"&c', repo: 'me/shop' }))
 const fill = (write: object) => fillRequest(parseWrite({ request: 'POST /{id}', ...write }, true), VALUES)

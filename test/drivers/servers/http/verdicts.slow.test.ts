@@ -2,14 +2,14 @@
 
 import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
+import { parseRead, parseWrite } from '../../../../src/application/http-requests.ts'
 import { FULL_EVIDENCE, hasGrownBy, statedEvidence } from '../../../../src/checkers/application/evidence.ts'
 import { checkNoDuplicates, checkWritesKept, listedWrites } from '../../../../src/checkers/application/listed-writes.ts'
 import { HttpOperation, type Send } from '../../../../src/drivers/servers/http/http-operation.ts'
 import { UsualAnswer } from '../../../../src/drivers/servers/http/success.ts'
 import type { Outcome } from '../../../../src/drivers/servers/types.ts'
 import type { HistoryEvent } from '../../../../src/history/event-types.ts'
-import { parseRead, parseWrite } from '../../../../src/protocol/application/http-requests.ts'
-import { Secrets } from '../../../../src/util/secrets.ts'
+import { Secrets } from '../../../../src/secrets/secrets.ts'
 import { LIST_SHAPES, ORDERS, PAGINGS, pageOf, type Row, WRITE_SHAPES } from './model-application.ts'
 
 const KEPT = { isOk: true, stored: 1 }

@@ -4,8 +4,8 @@ import { join } from 'node:path'
 import { onTestFinished } from 'vitest'
 import { ADMIN_ROLE, Connection } from '../../../../src/drivers/servers/postgres/connection.ts'
 import type { Lab } from '../../../../src/lab/lab.ts'
-import { openLabFor } from '../../../../src/lab/open-lab.ts'
 import { asServerStatus } from '../../../../src/modes/servers/server-status.ts'
+import { openLabFor } from '../../../../src/runner/open-lab.ts'
 import { freshFolder } from '../../../lab/real-lab.ts'
 
 export function openPostgres(nodes: number, settings: Record<string, string> = {}): Promise<Lab> {

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { ReportPageWriter } from '../../../../src/cli/output/report-page-writer.ts'
 import { freshFolder, stillOpen } from '../../../lab/real-lab.ts'
-import { block, labText, run } from '../../../lab/suites/run-labs-fixture.ts'
+import { block, labText, run } from '../../../runner/run-labs-fixture.ts'
 
 test('a run folder is not pruned before its page is rendered, however many failed runs are retained', async () => {
   const baseDir = freshFolder()

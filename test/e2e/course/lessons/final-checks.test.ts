@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { renderPageWithinLimit } from '../../../../src/report/page/render-within-size-limit.ts'
 import { play } from '../../../course/lessons/player-harness.ts'
-import { block, labText } from '../../../lab/suites/run-labs-fixture.ts'
+import { block, labText } from '../../../runner/run-labs-fixture.ts'
 
 test('a failed lesson stays failed in its result and report page after the student exits', async () => {
   const { lab, enter } = await play(labText(block('One', ['> get city', 'Turku']), 'nodes: 1'))

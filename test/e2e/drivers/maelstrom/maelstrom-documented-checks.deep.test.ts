@@ -5,7 +5,7 @@
 
 import { join } from 'node:path'
 import { describe, test } from 'vitest'
-import { readGlomersKey } from '../../../../src/course/marking/nodes/glomers-key.ts'
+import { readGlomersKey } from '../../../../src/marking/nodes/glomers-key.ts'
 import { type Ran, ROOT, runBuilt } from '../../built-cli-runner.ts'
 
 const TWO = '--node-count 2 --time-limit 2 --rate 100'

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs'
 import { join, relative, resolve } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import type { Lab } from '../../../../src/lab/lab.ts'
-import { openLabFor } from '../../../../src/lab/open-lab.ts'
+import { openLabFor } from '../../../../src/runner/open-lab.ts'
 import { freshFolder, must, say } from '../../../lab/real-lab.ts'
 import { eventually } from '../../../wait.ts'
 

@@ -4,8 +4,8 @@ import { delimiter, join } from 'node:path'
 import { execa } from 'execa'
 import { expect } from 'vitest'
 import { parse } from 'yaml'
-import { condaFolderOf } from '../../../runner/programs.mjs'
-import { filesIn } from '../../../runner/tiers.mjs'
+import { condaFolderOf } from '../../../harness/programs.mjs'
+import { filesIn } from '../../../harness/tiers.mjs'
 import { freshFolder, ROOT, runBuilt } from '../../built-cli-runner.ts'
 
 /** Returns the path and the fields of each service file. The description of an application has neither ports nor roles. */

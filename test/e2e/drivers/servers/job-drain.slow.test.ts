@@ -1,7 +1,7 @@
 /** When a lab drains a job queue, and how the drain ends. */
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
-import { openLabFor } from '../../../../src/lab/open-lab.ts'
+import { openLabFor } from '../../../../src/runner/open-lab.ts'
 import { freshFolder, must } from '../../../lab/real-lab.ts'
 import { simulatedTable } from '../../simulated-table.ts'
 import { type QueueLabResult, runQueueLab, withLostAnswer, writeToyQueue } from './toy-queue-lab.ts'

@@ -3,7 +3,7 @@
 import { existsSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { newService } from '../../../../src/course/scaffolding/new-service.ts'
+import { newService } from '../../../../src/scaffolding/new-service.ts'
 import { freshFolder, runBuilt } from '../../built-cli-runner.ts'
 
 const TOY = `ports: { client: 17001 }

@@ -2,7 +2,7 @@
 
 import { expect, onTestFinished, test } from 'vitest'
 import type { Lab } from '../../../../src/lab/lab.ts'
-import type { LabRequest } from '../../../../src/lab/open-lab.ts'
+import type { LabRequest } from '../../../../src/runner/open-lab.ts'
 import { must, openSmall, say } from '../../../lab/real-lab.ts'
 import { until } from '../../../wait.ts'
 

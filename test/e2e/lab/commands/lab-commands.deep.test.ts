@@ -3,10 +3,10 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { parseLine } from '../../../../src/lab/language/parser/command-parser.ts'
-import { runLabs } from '../../../../src/lab/suites/run-labs.ts'
+import { parseLine } from '../../../../src/language/parser/command-parser.ts'
+import { runLabs } from '../../../../src/runner/run-labs.ts'
 import { freshFolder, must, openSmall, say as sayTo, sharedLab } from '../../../lab/real-lab.ts'
-import { block, labText } from '../../../lab/suites/run-labs-fixture.ts'
+import { block, labText } from '../../../runner/run-labs-fixture.ts'
 import { until } from '../../../wait.ts'
 
 describe('on three nodes', () => {

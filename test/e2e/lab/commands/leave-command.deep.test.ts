@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test } from 'vitest'
-import { openLabFor } from '../../../../src/lab/open-lab.ts'
+import { openLabFor } from '../../../../src/runner/open-lab.ts'
 import { freshFolder, must } from '../../../lab/real-lab.ts'
 import { eventually } from '../../../wait.ts'
 

@@ -2,8 +2,8 @@
 
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { Lab } from '../../../../src/lab/lab.ts'
-import { openLabFor } from '../../../../src/lab/open-lab.ts'
 import { retireNode } from '../../../../src/lab/run/membership/node-lifecycle.ts'
+import { openLabFor } from '../../../../src/runner/open-lab.ts'
 import { freshFolder, must, say } from '../../../lab/real-lab.ts'
 import { eventually } from '../../../wait.ts'
 

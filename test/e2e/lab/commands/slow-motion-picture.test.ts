@@ -2,7 +2,7 @@
 import { expect, onTestFinished, test } from 'vitest'
 import type { EventOf, MessageInFlight } from '../../../../src/events/event-types.ts'
 import type { Lab } from '../../../../src/lab/lab.ts'
-import { type LabRequest, openLabFor } from '../../../../src/lab/open-lab.ts'
+import { type LabRequest, openLabFor } from '../../../../src/runner/open-lab.ts'
 import { freshFolder, must } from '../../../lab/real-lab.ts'
 
 async function open(request: LabRequest): Promise<Lab> {

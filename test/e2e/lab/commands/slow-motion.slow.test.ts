@@ -6,7 +6,7 @@ import { execa } from 'execa'
 import { expect, onTestFinished, test } from 'vitest'
 import type { EventOf, LabEvent } from '../../../../src/events/event-types.ts'
 import type { Lab } from '../../../../src/lab/lab.ts'
-import { type LabRequest, openLabFor } from '../../../../src/lab/open-lab.ts'
+import { type LabRequest, openLabFor } from '../../../../src/runner/open-lab.ts'
 import { freshFolder, must, say } from '../../../lab/real-lab.ts'
 
 /** Long enough for a busy host at speed 1, and shorter than the host time of each period of slow motion below. */

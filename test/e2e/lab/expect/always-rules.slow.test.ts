@@ -3,8 +3,8 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, expect, test } from 'vitest'
-import type { LabEvent } from '../../../../src/lab/answer-types.ts'
 import type { Lab } from '../../../../src/lab/lab.ts'
+import type { LabEvent } from '../../../../src/language/answer-types.ts'
 import { must, openSmall, say } from '../../../lab/real-lab.ts'
 import { until } from '../../../wait.ts'
 

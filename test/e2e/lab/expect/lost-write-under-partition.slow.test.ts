@@ -4,7 +4,7 @@
  */
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { Lab } from '../../../../src/lab/lab.ts'
-import { openLabFor } from '../../../../src/lab/open-lab.ts'
+import { openLabFor } from '../../../../src/runner/open-lab.ts'
 import { freshFolder, must, say } from '../../../lab/real-lab.ts'
 
 let lab: Lab

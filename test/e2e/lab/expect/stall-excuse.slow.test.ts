@@ -2,8 +2,8 @@
 import { describe, expect, test } from 'vitest'
 import { SIGNIFICANT_STALL_MS, stalledMs } from '../../../../src/report/stalls.ts'
 import { exit } from '../../../../src/util/exit-code-table.ts'
+import { isStalled } from '../../../harness/stalls.mjs'
 import { describeWith } from '../../../needs.ts'
-import { isStalled } from '../../../runner/stalls.mjs'
 import { skipIfStalled } from '../../../stalls.ts'
 import { runStalled, STALL_KEY, UNANSWERED_KEY } from '../stalled-lab.ts'
 

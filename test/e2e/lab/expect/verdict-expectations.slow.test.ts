@@ -4,8 +4,8 @@
  */
 import { afterEach, expect, test } from 'vitest'
 import { Lab } from '../../../../src/lab/lab.ts'
-import { runOptionsOf } from '../../../../src/lab/open-lab.ts'
-import { operationCountsOf } from '../../../../src/lab/suites/suite-result.ts'
+import { operationCountsOf } from '../../../../src/lab/results/run-totals.ts'
+import { runOptionsOf } from '../../../../src/runner/open-lab.ts'
 import { freshFolder, must, openSmall, say } from '../../../lab/real-lab.ts'
 
 const open: Lab[] = []

@@ -3,9 +3,9 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { openLab } from '../../../../src/api.ts'
 import type { Lab } from '../../../../src/lab/lab.ts'
-import { openLabFor } from '../../../../src/lab/open-lab.ts'
+import { openLabFor } from '../../../../src/runner/open-lab.ts'
 import { freshFolder, must, say } from '../../../lab/real-lab.ts'
-import { run } from '../../../lab/suites/run-labs-fixture.ts'
+import { run } from '../../../runner/run-labs-fixture.ts'
 import { eventually } from '../../../wait.ts'
 
 function openDynamo(settings: Readonly<Record<string, string>> = {}): Promise<Lab> {

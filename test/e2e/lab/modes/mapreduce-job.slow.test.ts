@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { openLabFor } from '../../../../src/lab/open-lab.ts'
+import { openLabFor } from '../../../../src/runner/open-lab.ts'
 import { freshFolder, say } from '../../../lab/real-lab.ts'
 
 const FUNCTIONS = `export const map = (line: string): [string, number][] => [[line.slice(0, 1), line.length]]

@@ -1,7 +1,7 @@
 /** Tests on real processes that the modes from papers neither pass what they did not see, nor fail what their papers allow. */
 
 import { expect, test } from 'vitest'
-import { openLabFor } from '../../../../src/lab/open-lab.ts'
+import { openLabFor } from '../../../../src/runner/open-lab.ts'
 import { freshFolder, must, say } from '../../../lab/real-lab.ts'
 
 /** Runs commands, separated by semicolons, in a new lab, and returns the answer to the last one. */

@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest'
 import type { Lab } from '../../../../src/lab/lab.ts'
-import { type LabRequest, openLabFor } from '../../../../src/lab/open-lab.ts'
+import { type LabRequest, openLabFor } from '../../../../src/runner/open-lab.ts'
 import { freshFolder, must } from '../../../lab/real-lab.ts'
 
 /** Runs commands, separated by semicolons, in a new lab, and then calls `inspect` before the lab closes. */

@@ -1,7 +1,7 @@
 /** Tests the `add` command for a shard group that has no servers yet, on real processes. */
 
 import { expect, onTestFinished, test } from 'vitest'
-import { openLabFor } from '../../../../src/lab/open-lab.ts'
+import { openLabFor } from '../../../../src/runner/open-lab.ts'
 import { freshFolder, must, openSmall, say } from '../../../lab/real-lab.ts'
 
 const KEYS = Array.from({ length: 24 }, (_, i) => `key${i}`)

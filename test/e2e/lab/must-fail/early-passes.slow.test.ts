@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { reasonsOf } from '../../../runner/reports.mjs'
+import { reasonsOf } from '../../../harness/reports.mjs'
 import { ROOT, runBuilt } from '../../built-cli-runner.ts'
 import { simulatedTable } from '../../simulated-table.ts'
 

@@ -2,11 +2,11 @@
 import { afterEach, expect, test, vi } from 'vitest'
 import { HostMonitor, type NodeDrops, nodeDrops, recentlyPausedNodes } from '../../../../src/lab/run/host/host-monitor.ts'
 import { Run } from '../../../../src/lab/run/run.ts'
-import { IncidentCollector } from '../../../../src/lab/suites/incident-collector.ts'
 import type { NetworkReport } from '../../../../src/network/types.ts'
 import { exitOfSuite } from '../../../../src/report/exit-codes.ts'
+import { IncidentCollector } from '../../../../src/runner/incident-collector.ts'
 import { must, openSmall } from '../../../lab/real-lab.ts'
-import { block, labText, run } from '../../../lab/suites/run-labs-fixture.ts'
+import { block, labText, run } from '../../../runner/run-labs-fixture.ts'
 
 const open: HostMonitor[] = []
 afterEach(() => {

@@ -1,6 +1,6 @@
 /** Tests how a typed table command is parsed into the fields that the table code reads. */
 import { expect, test } from 'vitest'
-import { parseLine } from '../../../../src/lab/language/parser/command-parser.ts'
+import { parseLine } from '../../../../src/language/parser/command-parser.ts'
 import { formatFieldValue, parseRowFields } from '../../../../src/models/tables/field-syntax.ts'
 import { sharded } from '../../../../src/modes/sharded/mode.ts'
 

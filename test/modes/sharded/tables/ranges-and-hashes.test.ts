@@ -1,7 +1,7 @@
 /** Tests decimal numbers, hashed tables, and selects of ranges. */
 import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { complete } from '../../../../src/lab/language/tab-completion.ts'
+import { complete } from '../../../../src/language/tab-completion.ts'
 import { parseTableDefinitions } from '../../../../src/models/tables/definition-parser.ts'
 import { parseFragmentScan } from '../../../../src/models/tables/table-row.ts'
 import { sharded } from '../../../../src/modes/sharded/mode.ts'

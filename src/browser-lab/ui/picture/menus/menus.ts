@@ -1,8 +1,8 @@
 /** The menus of the picture: which commands a click on a node, a client, a link or a message offers. */
 
 import type { NodeScene } from '../../../../events/scene/scene.ts'
-import { examplesOf, matchesMove } from '../../../../lab/language/challenge/move-pattern.ts'
-import { quoteIfNeeded } from '../../../../lab/language/parser/tokenizer.ts'
+import { examplesOf, matchesMove } from '../../../../language/challenge/move-pattern.ts'
+import { quoteIfNeeded } from '../../../../language/parser/tokenizer.ts'
 import { isNode, isUserClient } from '../../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../../protocol/machine.ts'
 import type { PictureScene } from '../../../messages.ts'

@@ -1,6 +1,6 @@
 /** At speed 1 a message arrives within a frame. This plays some of the traced ones slowly, each after the message that caused it. */
 import { messageKind } from '../../../../events/causality/message-kind.ts'
-import { ProbeTraffic } from '../../../../lab/sampling/probe-traffic.ts'
+import { ProbeTraffic } from '../../../../lab/run/sampling/probe-traffic.ts'
 import { isUserClient } from '../../../../protocol/endpoint-ids.ts'
 import type { Message } from '../../../../protocol/machine.ts'
 import type { PictureScene } from '../../../messages.ts'

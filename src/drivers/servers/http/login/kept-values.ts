@@ -1,8 +1,9 @@
 /** Takes the values of a login from an answer, or from what a command prints. */
-import type { Selector } from '../../../../protocol/application/answer-statements.ts'
-import { parseJson, select } from '../../../../protocol/application/json-path.ts'
-import type { ValueSource } from '../../../../protocol/application/login-steps.ts'
-import { percentDecoded } from '../../../../util/masking/unescaped-text.ts'
+
+import type { ValueSource } from '../../../../application/login-steps.ts'
+import type { Selector } from '../../../../protocol/answer-statements.ts'
+import { percentDecoded } from '../../../../secrets/masking/unescaped-text.ts'
+import { parseJson, select } from '../../../../util/json-path.ts'
 import type { HttpAnswer } from '../exchange.ts'
 import type { CookieJar } from './cookie-jar.ts'
 

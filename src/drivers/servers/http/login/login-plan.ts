@@ -1,7 +1,7 @@
 /** What follows from the description of an application for its login: which values are used, which stay, and which answers refuse it. */
-import type { AppSpec } from '../../../../protocol/application/app-spec.ts'
-import { isCredentialName } from '../../../../protocol/application/credential-search.ts'
-import type { LoginStep } from '../../../../protocol/application/login-steps.ts'
+import type { AppSpec } from '../../../../application/app-spec.ts'
+import type { LoginStep } from '../../../../application/login-steps.ts'
+import { isCredentialName } from '../../../../secrets/credential-search.ts'
 import { type HttpAnswer, redirectOf } from '../exchange.ts'
 import { namesIn, namesInCommand } from '../request-values.ts'
 import { meetsSuccess } from '../success.ts'

@@ -1,9 +1,9 @@
 /** Runs the login of an application: all steps at the start, and those that may be repeated whenever the login is lost. */
 
 import { setTimeout as pause } from 'node:timers/promises'
+import type { AppSpec } from '../../../../application/app-spec.ts'
+import type { LoginStep } from '../../../../application/login-steps.ts'
 import { UNWRITTEN_ID } from '../../../../models/id-workload.ts'
-import type { AppSpec } from '../../../../protocol/application/app-spec.ts'
-import type { LoginStep } from '../../../../protocol/application/login-steps.ts'
 import type { EndpointId } from '../../../../protocol/machine.ts'
 import { NOT_INHERITED } from '../../../../protocol/program-environment.ts'
 import { EnvironmentFailure } from '../../../../util/io/environment-errors.ts'

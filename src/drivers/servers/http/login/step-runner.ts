@@ -1,14 +1,14 @@
 /** Performs one step of a login, and adds its values and cookies to the credentials. */
 
-import { isCredentialName } from '../../../../protocol/application/credential-search.ts'
-import { isRecord, parseJson } from '../../../../protocol/application/json-path.ts'
-import type { LoginStep } from '../../../../protocol/application/login-steps.ts'
+import type { LoginStep } from '../../../../application/login-steps.ts'
 import type { EndpointId } from '../../../../protocol/machine.ts'
 import type { HttpRequestTemplate } from '../../../../protocol/mode.ts'
+import { isCredentialName } from '../../../../secrets/credential-search.ts'
+import type { Secrets } from '../../../../secrets/secrets.ts'
 import { messageOf } from '../../../../util/error-message.ts'
 import { describeExit } from '../../../../util/io/exit-status.ts'
+import { isRecord, parseJson } from '../../../../util/json-path.ts'
 import { quotation } from '../../../../util/quotation.ts'
-import type { Secrets } from '../../../../util/secrets.ts'
 import type { ScriptExit, ScriptRequest } from '../../../driver.ts'
 import type { Address } from '../../types.ts'
 import { unlessAborted } from '../../waiting.ts'

@@ -1,6 +1,6 @@
 /** Tests etcd mode on the real program, through the relay. */
 import { expect, onTestFinished, test } from 'vitest'
-import { openLabFor } from '../../../../../src/lab/open-lab.ts'
+import { openLabFor } from '../../../../../src/runner/open-lab.ts'
 import { freshFolder, must, say } from '../../../../lab/real-lab.ts'
 import { describeWith } from '../../../../needs.ts'
 

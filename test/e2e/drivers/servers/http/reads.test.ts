@@ -3,12 +3,12 @@ import { createServer, type RequestListener } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { brotliCompressSync, deflateRawSync, deflateSync, gzipSync } from 'node:zlib'
 import { describe, expect, it } from 'vitest'
+import { parseRead, parseWrite } from '../../../../../src/application/http-requests.ts'
 import { MAX_ANSWER_BYTES } from '../../../../../src/drivers/servers/http/exchange.ts'
 import { openHttpSession } from '../../../../../src/drivers/servers/http/http-session.ts'
 import { UsualAnswer } from '../../../../../src/drivers/servers/http/success.ts'
 import type { ClientContext, Outcome } from '../../../../../src/drivers/servers/types.ts'
-import { parseRead, parseWrite } from '../../../../../src/protocol/application/http-requests.ts'
-import { Secrets } from '../../../../../src/util/secrets.ts'
+import { Secrets } from '../../../../../src/secrets/secrets.ts'
 
 const idOf = (n: number): string => String(100_000_000 + n)
 const [A, B] = [idOf(1), idOf(2)]

@@ -1,6 +1,6 @@
 /** Tests Redis mode on real servers. The failovers are in test/e2e/drivers/servers/redis-lab.deep.test.ts and in labs/redis/. */
 import { expect, it, onTestFinished } from 'vitest'
-import { openLabFor } from '../../../../../src/lab/open-lab.ts'
+import { openLabFor } from '../../../../../src/runner/open-lab.ts'
 import { freshFolder, must, say } from '../../../../lab/real-lab.ts'
 import { describeWith } from '../../../../needs.ts'
 

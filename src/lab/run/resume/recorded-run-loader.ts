@@ -1,0 +1,171 @@
+/** Loads from a run folder everything that is needed to restart its cluster on the same data. */
+
+import { createReadStream, existsSync, readdirSync } from 'node:fs'
+import { basename, join } from 'node:path'
+import { type IncarnationRecord, readIncarnationRecords } from '../../../cluster/incarnation-record.ts'
+import { typeOfNodeEvent } from '../../../events/node-event-type.ts'
+import type { LabEvent } from '../../../language/answer-types.ts'
+import { isHelper, isNode, nodeIds } from '../../../protocol/endpoint-ids.ts'
+import type { EndpointId } from '../../../protocol/machine.ts'
+import { needsMachinesMessage } from '../../../protocol/machine-mode.ts'
+import type { Settings } from '../../../protocol/mode.ts'
+import { findRun, isRunOpen } from '../../../report/run-lookup.ts'
+import { messageOf } from '../../../util/error-message.ts'
+import { LineSplitter } from '../../../util/io/line-splitter.ts'
+import { UsageError } from '../../../util/usage-error.ts'
+import { type IncarnationCounters, readClientIncarnations } from '../clients/client-incarnations.ts'
+
+export interface RecordedRun {
+  readonly folder: string
+  readonly name: string
+  readonly mode: string
+  /** The absolute path of the protocol file, if the run used a protocol written by the user. */
+  readonly source?: string
+  /** The initial number of nodes. */
+  readonly nodes: number
+  readonly seed: number
+  /** All settings, with their final values. */
+  readonly settings: Settings
+  readonly members: ReadonlyMap<EndpointId, IncarnationRecord>
+  readonly clientLives: IncarnationCounters
+}
+
+/** Loads the run given as `latest`, a name or a folder. Rejects with a UsageError that says why it cannot be resumed. */
+export async function loadRecordedRun(base: string, run: string): Promise<RecordedRun> {
+  const folder = findRun(base, run)
+  const name = basename(folder)
+  const refuse = (why: string): never => {
+    throw new UsageError(`${run === 'latest' ? `the latest run, ${name},` : name} cannot be resumed: ${why}`)
+  }
+  if (isRunOpen(folder)) refuse('it is still running. Stop it first')
+  const summary = await readEvents(join(folder, 'events.jsonl')).catch((error: unknown) => refuse(messageOf(error)))
+  const { started, hasExternalNodes } = summary
+  if (started === null) return refuse('its servers never started')
+  if (hasExternalNodes) refuse(needsMachinesMessage({ name: started.mode }, '--resume'))
+  if (!existsSync(join(folder, 'data'))) refuse(`the data folder of its servers is missing (${join(folder, 'data')})`)
+  try {
+    const storedRecords = readIncarnationRecords(folder)
+    const members = storedRecords.size > 0 ? storedRecords : inferMembers(folder, summary, started.nodes)
+    // Every node needs a data folder, but other processes only if their kind has a disk.
+    const needsData = (id: EndpointId, { left, hasFiles }: IncarnationRecord): boolean => !left && (isNode(id) || hasFiles)
+    const missing = [...members].find(([id, record]) => needsData(id, record) && !existsSync(join(folder, 'data', id)))
+    if (missing !== undefined) refuse(`the data folder of ${missing[0]} is missing (${join(folder, 'data', missing[0])})`)
+    const clientLives = readClientIncarnations(folder) ?? { clients: summary.maxIncarnations, loads: summary.maxIncarnations }
+    return {
+      folder,
+      name,
+      ...started,
+      settings: { ...started.settings, ...summary.changed },
+      members,
+      clientLives,
+    }
+  } catch (error) {
+    return error instanceof UsageError ? Promise.reject(error) : refuse(messageOf(error))
+  }
+}
+
+/** Returns the run's mode as the name or path that `loadMode` takes. Throws UsageError if the protocol's file no longer exists. */
+export function modeToResume({ name, mode, source }: RecordedRun): string {
+  if (source === undefined || existsSync(source)) return source ?? mode
+  throw new UsageError(
+    `${name} cannot be resumed: its protocol ${source} is gone. Put the file back, or say where it is now with --mode FILE`,
+  )
+}
+
+interface StartedEvent {
+  readonly mode: string
+  readonly source?: string
+  readonly nodes: number
+  readonly seed: number
+  readonly settings: Settings
+}
+
+interface EventLogSummary {
+  readonly started: StartedEvent | null
+  /** Whether the nodes were external programs, whose data the lab cannot check against the recorded history. */
+  readonly hasExternalNodes: boolean
+  /** The processes that existed at the end of the run. */
+  readonly ids: readonly EndpointId[]
+  readonly lostDisk: ReadonlySet<EndpointId>
+  readonly changed: Readonly<Record<string, string>>
+  /**
+   * An upper bound on any process's incarnation number. Each restart needs a command or a fault, so it is one plus the number of those
+   * events.
+   */
+  readonly maxIncarnations: number
+}
+
+const ACTION_EVENTS: ReadonlySet<string> = new Set(['command', 'fault', 'undone'])
+
+async function readEvents(file: string): Promise<EventLogSummary> {
+  let started: StartedEvent | null = null
+  let hasExternalNodes = false
+  let ids: readonly EndpointId[] = []
+  const lostDisk = new Set<EndpointId>()
+  const changed: Record<string, string> = {}
+  const legacyChanged: Record<string, string> = {}
+  let deeds = 1
+  const lines = new LineSplitter()
+  for await (const chunk of createReadStream(file) as AsyncIterable<Buffer>) {
+    for (const { text } of lines.feed(chunk)) {
+      const event = text === null ? null : parseEvent(text)
+      if (event === null) continue
+      if (event.type === 'started') started ??= parseStartedEvent(event)
+      if (event.type === 'started' && event.driver !== undefined) hasExternalNodes = true
+      if (event.type === 'faces' && Array.isArray(event.ids)) ids = event.ids
+      if (typeOfNodeEvent(event) === 'lost-disk' && typeof event.node === 'string') lostDisk.add(event.node)
+      if (event.type === 'setting') changed[String(event.name)] = String(event.value)
+      if (event.type === 'answer') Object.assign(legacyChanged, legacySettingsChangedBy(event))
+      if (ACTION_EVENTS.has(event.type)) deeds++
+    }
+  }
+  return {
+    started,
+    hasExternalNodes,
+    ids,
+    lostDisk,
+    changed: Object.keys(changed).length > 0 ? changed : legacyChanged,
+    maxIncarnations: deeds,
+  }
+}
+
+/** Reads changed settings from the answer to a command such as `set r=1 w=3`, for old runs that have no `setting` events. */
+function legacySettingsChangedBy({ command, answer }: LabEvent): Record<string, string> {
+  const done = typeof answer === 'object' && answer !== null && 'status' in answer && answer.status === 'ok'
+  if (!done || typeof command !== 'string' || !/^\s*set\s/.test(command)) return {}
+  return Object.fromEntries([...command.matchAll(/([a-z][a-z-]*)=(\S+)/g)].map(([, name = '', value = '']) => [name, value]))
+}
+
+/** Parses one line of the event file. Returns null for invalid JSON, since a killed lab may leave a partial line. */
+function parseEvent(text: string): LabEvent | null {
+  try {
+    return JSON.parse(text)
+  } catch {
+    return null
+  }
+}
+
+function parseStartedEvent({ mode, source, nodes, seed, settings }: LabEvent): StartedEvent | null {
+  if (typeof mode !== 'string' || typeof nodes !== 'number' || typeof seed !== 'number') return null
+  return { mode, nodes, seed, settings: settings as Settings, ...(typeof source === 'string' && { source }) }
+}
+
+/**
+ * Reconstructs the members of a run from an older version, which stored no incarnation records. Each member is given the highest
+ * incarnation number that it could have reached.
+ */
+function inferMembers(
+  folder: string,
+  { ids, lostDisk, maxIncarnations: deeds }: EventLogSummary,
+  nodes: number,
+): ReadonlyMap<EndpointId, IncarnationRecord> {
+  const initialNodes = nodeIds(nodes)
+  const finalNodes = ids.length === 0 ? initialNodes : ids
+  const known = new Set([...initialNodes, ...finalNodes, ...readdirSync(join(folder, 'data'))].filter((id) => isNode(id) || isHelper(id)))
+  return new Map(
+    [...known].map((id) => {
+      const joined = isNode(id) && !initialNodes.includes(id)
+      return [id, { incarnation: deeds, joined, left: !finalNodes.includes(id), lostDisk: lostDisk.has(id), hasFiles: isNode(id) }]
+    }),
+  )
+}
