@@ -121,3 +121,9 @@ export function parseNumber(text: string): number | null {
   const number = /^[+-]?(\d+(\.\d*)?|\.\d+)(e[+-]?\d+)?$/i.test(text) ? Number(text) : Number.NaN
   return Number.isFinite(number) ? number : null
 }
+
+/** Formats a duration in a single unit: `12 s`, `3 min` or `2 h`. */
+export function formatRoughDuration(seconds: number): string {
+  if (seconds < 60) return `${Math.floor(seconds)} s`
+  return seconds < 3600 ? `${Math.floor(seconds / 60)} min` : `${Math.floor(seconds / 3600)} h`
+}

@@ -18,6 +18,7 @@ import { sharedResult } from '../../report/sharing/shared-result.ts'
 import { shortLabPath } from '../../runner/bundled-labs.ts'
 import { MAX_TEXT_BYTES } from '../../runner/encoding-aware-file.ts'
 import { readFailedTests } from '../../runner/failed-tests.ts'
+import type { LabPlayer, SuiteOutput, UnseenRun } from '../../runner/lab-player.ts'
 import type { RunLabsRequest } from '../../runner/run-labs.ts'
 import { ciSliceOf } from '../../util/ci-slice.ts'
 import { messageOf } from '../../util/error-message.ts'
@@ -47,26 +48,6 @@ export interface RunCommandOptions
   readonly playAll?: (player: LabPlayer) => Promise<RunResult>
   /** Whether only a lab that does not pass gets a page. */
   readonly skipsPassedPages?: boolean
-}
-
-export interface LabPlayer extends SuiteOutput {
-  readonly signal: AbortSignal
-  /** The result of a run without labs. */
-  readonly empty: RunResult
-  play(paths: readonly string[]): Promise<RunResult>
-  /** Runs a lab without any output. */
-  playUnseen(paths: readonly string[], testName: string): Promise<UnseenRun>
-}
-
-export interface UnseenRun {
-  readonly result: RunResult
-  /** Prints the lab, and gives it its page and bug report. `replays` tells that report how often the failure came back. */
-  show(replays?: string): void
-}
-
-export interface SuiteOutput {
-  print(lines: readonly string[]): void
-  showProgress(text: string | null): void
 }
 
 export async function runCommand(

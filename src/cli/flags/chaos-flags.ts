@@ -85,9 +85,14 @@ export interface ChaosFlags extends Pick<RunFlags, (typeof OF_RUN)[number] | 'mo
   readonly keys?: number
   readonly length?: number
   readonly failoverTime?: number
-  readonly extraFault?: number | undefined
+  readonly extraFault?: number
   readonly actions?: readonly string[]
-  readonly shortLabs?: number | undefined
+  readonly shortLabs?: number
+}
+
+export function flagsOfRun(flags: ChaosFlags): Pick<RunFlags, (typeof OF_RUN)[number]> {
+  const given = OF_RUN.filter((name) => name in flags).map((name) => [name, flags[name]])
+  return Object.fromEntries(given)
 }
 
 export function addChaosFlags(command: Command): void {

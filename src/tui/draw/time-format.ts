@@ -14,12 +14,6 @@ export function formatElapsed(ns: number): string {
   return seconds < 3600 ? formatClock(seconds) : `${Math.floor(seconds / 3600)}:${formatClock(seconds % 3600).padStart(5, '0')}`
 }
 
-/** Formats a duration in a single unit: `12 s`, `3 min` or `2 h`. */
-export function formatRoughDuration(seconds: number): string {
-  if (seconds < 60) return `${Math.floor(seconds)} s`
-  return seconds < 3600 ? `${Math.floor(seconds / 60)} min` : `${Math.floor(seconds / 3600)} h`
-}
-
 /** Formats a duration in minutes and seconds: `12 s` or `3 min 5 s`. */
 export function formatMinutes(ms: number): string {
   const seconds = Math.round(ms / 1000)

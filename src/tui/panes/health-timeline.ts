@@ -2,8 +2,8 @@
 import type { OpenHealthInterval, Scene, SceneFaultMark } from '../../events/scene/scene.ts'
 import type { HealthState } from '../../protocol/mode.ts'
 import { ellipsize, printable, textWidth } from '../../util/text-width.ts'
+import { formatRoughDuration } from '../../util/units.ts'
 import { BLANK_CELL, joinCells, type ScreenCell } from '../draw/cell-rows.ts'
-import { formatRoughDuration } from '../draw/time-format.ts'
 import { glyphFor, HEALTH_WORST_FIRST, healthTones } from '../style/glyphs.ts'
 import { fitRow, type Span, type Style, type StyledRow, span } from '../style/styled-text.ts'
 

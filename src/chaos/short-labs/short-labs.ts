@@ -1,28 +1,27 @@
 /** The short labs of `splitbrain chaos`: finds the steps of the actions, plays the labs in their share of the time, and prints a line for each. */
 
-import { MAX_REAL_JOBS } from '../../chaos/minimise/trials.ts'
-import { SHORT_LABS_PER_ROUND } from '../../chaos/rounds/default-rounds.ts'
-import { followedBy } from '../../chaos/rounds/hunt.ts'
-import { type Round, type RoundSpec, roundAsGiven } from '../../chaos/rounds/round.ts'
-import { writeShortLab } from '../../chaos/rounds/round-files.ts'
-import type { ActionSteps, FailedAction } from '../../chaos/short-labs/action-steps.ts'
-import { hasFindingOf, mostRepeatable, type Played, REPEATS } from '../../chaos/short-labs/repeating-lab.ts'
-import { outcomeOf, whyMissed, whyUndecided } from '../../chaos/short-labs/short-lab-outcome.ts'
-import { ShortLabPlan } from '../../chaos/short-labs/short-lab-plan.ts'
-import { type ShortLab, shortLabText, shortLabTitle } from '../../chaos/short-labs/short-lab-text.ts'
-import { discoverSteps } from '../../chaos/short-labs/step-discovery.ts'
 import { holdRunFolder, markAsLatest, removeRunFolder } from '../../lab/run/recording/run-folder.ts'
 import { exitOfSuite } from '../../report/exit-codes.ts'
 import { formatReportDuration } from '../../report/formats/reporter-phrases.ts'
 import type { RunResult, SuiteResult } from '../../report/result.ts'
 import { shortLabWarnings } from '../../report/short-lab-coverage.ts'
 import type { LabWarning } from '../../report/warning.ts'
+import type { LabPlayer, UnseenRun } from '../../runner/lab-player.ts'
 import { exit } from '../../util/exit-code-table.ts'
 import { displayPath } from '../../util/io/user-script-files.ts'
 import { plural } from '../../util/plural.ts'
-import type { ChaosFlags } from '../flags/chaos-flags.ts'
-import { ownClusterOptions } from './chaos-failover-time.ts'
-import type { LabPlayer, UnseenRun } from './run.ts'
+import { MAX_REAL_JOBS } from '../minimise/trials.ts'
+import { type ChaosPlan, ownClusterOptions } from '../plan.ts'
+import { SHORT_LABS_PER_ROUND } from '../rounds/default-rounds.ts'
+import { followedBy } from '../rounds/hunt.ts'
+import { type Round, roundAsGiven } from '../rounds/round.ts'
+import { writeShortLab } from '../rounds/round-files.ts'
+import type { ActionSteps, FailedAction } from './action-steps.ts'
+import { hasFindingOf, mostRepeatable, type Played, REPEATS } from './repeating-lab.ts'
+import { outcomeOf, whyMissed, whyUndecided } from './short-lab-outcome.ts'
+import { ShortLabPlan } from './short-lab-plan.ts'
+import { type ShortLab, shortLabText, shortLabTitle } from './short-lab-text.ts'
+import { discoverSteps } from './step-discovery.ts'
 
 /** In a long hunt, a round begins at the latest after this time. */
 const MAX_SHARE_MS = 600_000
@@ -31,19 +30,10 @@ const MAX_REPEATING_MS = 300_000
 
 type PlayedLab = Played & UnseenRun
 
-export interface ShortLabBudget {
-  readonly player: LabPlayer
-  /** How many rounds will be played. */
-  readonly rounds: number
-  /** When a hunt ends, by `performance.now()`. */
-  readonly endMs: number
-}
-
 export class ShortLabs {
-  readonly #spec: RoundSpec
+  readonly #chaos: ChaosPlan
   readonly #round: Round
-  readonly #flags: ChaosFlags
-  readonly #budget: ShortLabBudget
+  readonly #player: LabPlayer
   readonly #startedMs = performance.now()
   readonly #jobs: number
   /** The first lab of each finding. */
@@ -57,19 +47,18 @@ export class ShortLabs {
   #spentMs = 0
   #isExhausted = false
 
-  constructor(spec: RoundSpec, flags: ChaosFlags, budget: ShortLabBudget) {
-    this.#spec = spec
-    this.#round = roundAsGiven(spec)
-    this.#flags = flags
-    this.#budget = budget
-    this.#jobs = flags.jobs ?? MAX_REAL_JOBS
+  constructor(chaos: ChaosPlan, player: LabPlayer) {
+    this.#chaos = chaos
+    this.#round = roundAsGiven(chaos.spec)
+    this.#player = player
+    this.#jobs = chaos.jobs ?? MAX_REAL_JOBS
   }
 
   /** Plays short labs, unless they have had more time than the rounds. Resolves to a result with those that failed, or else to null. */
   async playShare(): Promise<RunResult | null> {
     const beganMs = performance.now()
     if (this.#isExhausted || (this.#plan !== null && 2 * this.#spentMs > beganMs - this.#startedMs)) return null
-    const { player } = this.#budget
+    const player = this.#player
     this.#plan ??= await this.#makePlan()
     const run = await this.#playUntil(this.#plan, this.#shareEndMs(beganMs))
     player.showProgress(null)
@@ -85,20 +74,20 @@ export class ShortLabs {
   }
 
   get #maxLabs(): number {
-    const { shortLabs, for: huntMs } = this.#flags
-    return shortLabs ?? (huntMs === undefined ? SHORT_LABS_PER_ROUND * this.#budget.rounds : Number.POSITIVE_INFINITY)
+    const { shortLabs, hunt, rounds } = this.#chaos
+    return shortLabs ?? (hunt === null ? SHORT_LABS_PER_ROUND * rounds : Number.POSITIVE_INFINITY)
   }
 
   #shareEndMs(beganMs: number): number {
-    const { for: huntMs } = this.#flags
-    return huntMs === undefined ? Number.POSITIVE_INFINITY : Math.min(this.#budget.endMs, beganMs + Math.min(MAX_SHARE_MS, huntMs / 2))
+    const { hunt } = this.#chaos
+    return hunt === null ? Number.POSITIVE_INFINITY : Math.min(hunt.endMs, beganMs + Math.min(MAX_SHARE_MS, hunt.lengthMs / 2))
   }
 
   async #makePlan(): Promise<ShortLabPlan> {
-    const { player } = this.#budget
+    const player = this.#player
     const round = this.#round
     const overlaps = this.#maxLabs > SHORT_LABS_PER_ROUND
-    const discovery = { round, options: ownClusterOptions(this.#spec, this.#flags), overlaps, signal: player.signal }
+    const discovery = { round, options: ownClusterOptions(this.#chaos), overlaps, signal: player.signal }
     const actions: ActionSteps[] = []
     player.print(['', 'Running each action without faults, over slow links, to find its steps.'])
     player.showProgress('finding the steps of the actions')
@@ -111,12 +100,12 @@ export class ShortLabs {
     if (!isComplete && !player.signal.aborted)
       this.#warn('undecided-short-labs', 'the service did not start or serve on a new cluster, so not every action got short labs')
     // Each machine of a split run takes the faults in another order.
-    const seed = `${this.#spec.seed}/${this.#flags.shard?.part ?? 0}`
+    const seed = `${this.#chaos.spec.seed}/${this.#chaos.shard?.part ?? 0}`
     return new ShortLabPlan(round, actions, seed, overlaps ? SHORT_LABS_PER_ROUND : null)
   }
 
   #stepLines({ call, steps }: ActionSteps): string[] {
-    const labels = this.#flags.reporter === 'verbose' ? steps.map(({ label }) => `    ${label}`) : []
+    const labels = this.#chaos.isVerbose ? steps.map(({ label }) => `    ${label}`) : []
     return [`  ${call.name} ${call.node}: ${plural(steps.length, 'step')}`, ...labels]
   }
 
@@ -127,14 +116,14 @@ export class ShortLabs {
 
   #warn(code: LabWarning['code'], message: string): void {
     this.#warnings.push({ code, message })
-    this.#budget.player.print([`  ? ${message}`])
+    this.#player.print([`  ? ${message}`])
   }
 
   async #playUntil(plan: ShortLabPlan, endMs: number): Promise<RunResult> {
-    const { player } = this.#budget
+    const player = this.#player
     const goesOn = (): boolean => !player.signal.aborted && !this.#isExhausted && performance.now() < endMs
     let failed = player.empty
-    while (goesOn() && (failed.suites.length === 0 || this.#flags.keepGoing === true))
+    while (goesOn() && (failed.suites.length === 0 || !this.#chaos.stopsAtViolation))
       for (const first of await this.#playUntilFinding(plan, goesOn)) {
         if (this.#isNew(first.suite)) failed = followedBy(failed, await this.#showMostRepeatable(plan, first))
       }
@@ -162,7 +151,7 @@ export class ShortLabs {
   }
 
   async #showMostRepeatable(plan: ShortLabPlan, first: PlayedLab): Promise<RunResult> {
-    const { player } = this.#budget
+    const player = this.#player
     player.print([
       `That lab failed. Running it ${REPEATS} more times, and similar labs if it does not always fail. ctrl-c shows the failure now.`,
     ])
@@ -176,7 +165,7 @@ export class ShortLabs {
 
   /** Prints one line about the lab. Resolves to null after ctrl-c. */
   async #play(lab: ShortLab): Promise<PlayedLab | null> {
-    const { player } = this.#budget
+    const player = this.#player
     if (player.signal.aborted) return null
     const number = this.#numbers.get(lab) ?? ++this.#begun
     if (this.#numbers.size === 0) player.print(['', 'Short labs, each with a fault at one step:'])
@@ -184,8 +173,8 @@ export class ShortLabs {
     player.showProgress(
       `short lab ${number}${number <= this.#maxLabs && Number.isFinite(this.#maxLabs) ? ` of ${this.#maxLabs}` : ''}: ${shortLabTitle(lab)}`,
     )
-    const spec = { ...this.#spec, seed: this.#spec.seed + number - 1 }
-    const paths = writeShortLab(spec, shortLabText(spec, this.#round, lab), this.#flags.folder ?? '.')
+    const spec = { ...this.#chaos.spec, seed: this.#chaos.spec.seed + number - 1 }
+    const paths = writeShortLab(spec, shortLabText(spec, this.#round, lab), this.#chaos.baseDir)
     const { result, show } = await player.playUnseen(paths, `chaos.short-lab-${number}`)
     const [suite] = result.suites as [SuiteResult]
     const code = exitOfSuite(suite)
