@@ -1,4 +1,4 @@
-/** Words the reason for a request's outcome, from its messages and the client's own result. */
+/** Words the reason for a request's outcome. `request-progress.ts` decides it. */
 
 import { isClient } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
@@ -6,17 +6,18 @@ import { plural } from '../../util/plural.ts'
 import type { MessageRecording } from './recorded-messages.ts'
 import type { ChosenRequest } from './request-choice.ts'
 import type { RequestMessage } from './request-messages.ts'
+import { classifyRequest, isTimeout, type RequestProgress, type Unfinished } from './request-progress.ts'
 import { listIds } from './wording.ts'
 
 const MAX_WAITING_NODES = 2
 
-/** The codes say how far the request came. All but `answered` and `unrecorded` claim that a message is absent, and need a complete record. */
+/** The codes say how far the request came. */
 export interface Reason {
   readonly code: 'answered' | 'unrecorded' | 'not-sent' | 'not-delivered' | 'answer-missed' | 'unanswered' | 'refused'
   readonly text: string
 }
 
-/** `isInFlight` tells whether a link of the client may still hold a message, which is recorded only when it leaves. */
+/** `cutOff` are the nodes to which the lab lets the client send nothing. */
 export function reasonOf(
   request: ChosenRequest,
   messages: readonly RequestMessage[],
@@ -24,53 +25,62 @@ export function reasonOf(
   isInFlight: boolean,
   cutOff: readonly EndpointId[] = [],
 ): Reason {
-  const { client, endNs, outcome, code, remark, isServed } = request
-  const sent = messages.filter(({ from }) => from === client)
-  const replies = messages.filter(({ to }) => to === client)
-  const isInTime = ({ fate, left }: RequestMessage): boolean => fate === 'passed' && left <= endNs
-  const lastReply = replies.findLast(isInTime)
-  const isTimeout = outcome === 'pending' || code === 'timeout'
-  const ending = outcome === 'pending' ? `${client} is still waiting` : `${client} gave up`
-  const withRemark = (text: string): string => (remark === undefined ? text : `${text}: ${remark}`)
+  const progress = classifyRequest(request, messages, recording, isInFlight)
+  const text = describeProgress(progress, request, messages, cutOff)
+  // The description of an answer has the remark in its place.
+  const addsRemark = progress.kind !== 'answered' && request.remark !== undefined
+  return { code: reasonCode(progress), text: addsRemark ? `${text}: ${request.remark}` : text }
+}
 
-  if (lastReply !== undefined && (isServed || (!isTimeout && !sent.some(({ time }) => time > lastReply.left)))) {
-    const isWhole = recording?.isComplete === true && recording.hasAllBodies && !isInFlight
-    const stayedAlone = isWhole && !isServed && messages.every(({ from, to }) => from === client || to === client)
-    const alone = stayedAlone && 'needed' in lastReply.fields ? `; ${lastReply.from} asked no other node for this request` : ''
-    return { code: 'answered', text: describeAnswer(request, lastReply, messages) + alone }
-  }
-  if (recording?.isComplete !== true || (sent.length === 0 && (isInFlight || outcome === 'pending'))) {
-    const text = isTimeout
-      ? `${ending}, and the record does not show more`
-      : `the request ${outcome === 'ok' ? 'was served' : `ended with ${code ?? outcome}`}`
-    return { code: 'unrecorded', text: withRemark(text) }
-  }
-  if (sent.length === 0) {
-    const cause = cutOff.length === 0 ? '' : `; the lab lets it send none to ${listIds(cutOff)} while that link is cut`
-    return { code: 'not-sent', text: withRemark(`${client} sent no message${cause}`) }
-  }
-  if (isServed) return { code: 'unanswered', text: withRemark(`${client} ended the request itself, without an answer`) }
-  const delivered = sent.filter(isInTime)
-  if (delivered.length === 0)
-    return { code: 'not-delivered', text: withRemark(`no message of ${client} reached a node in time, and ${ending}`) }
+function reasonCode(progress: RequestProgress): Reason['code'] {
+  if (progress.kind === 'ended-by-client') return 'unanswered'
+  if (progress.kind !== 'unfinished') return progress.kind
+  if (progress.missed.length > 0) return 'answer-missed'
+  return progress.silent.length > 0 ? 'unanswered' : 'refused'
+}
 
-  const missed = replies.filter(
-    (reply) => !isInTime(reply) && !replies.some((other) => isInTime(other) && other.from === reply.from && other.time > reply.time),
-  )
-  const silent = [...Map.groupBy(delivered, ({ to }) => to)]
-    .filter(([node, asked]) => !replies.some(({ from, time }) => from === node && time >= (asked.at(-1)?.left ?? 0)))
-    .map(([node]) => node)
-  const lastWord = lastReply === undefined ? [] : [`the last answer that came was "${lastReply.label}" from ${lastReply.from}`]
-  const unreached = sent.map(({ to }) => to).filter((node) => !delivered.some(({ to }) => to === node))
-  const parts = [
-    ...(recording.hasAllBodies ? describeMissingReplies(request, messages, recording) : []),
-    ...(unreached.length > 0 ? [`${client} did not reach ${listIds(unreached)}`] : []),
-    ...(silent.length > 0 ? [`${client} got no answer from ${listIds(silent)}`] : []),
-    ...(missed.length > 0 ? [`the answer of ${listIds(missed.map(({ from }) => from))} did not reach ${client} in time`] : []),
-    ...(silent.length === 0 || lastReply?.fields.code !== undefined ? lastWord : []),
-    ending,
-  ]
-  return { code: missed.length > 0 ? 'answer-missed' : silent.length > 0 ? 'unanswered' : 'refused', text: withRemark(parts.join('; ')) }
+function describeProgress(
+  progress: RequestProgress,
+  request: ChosenRequest,
+  messages: readonly RequestMessage[],
+  cutOff: readonly EndpointId[],
+): string {
+  const { client, outcome, code } = request
+  switch (progress.kind) {
+    case 'answered': {
+      const answer = describeAnswer(request, progress.reply, messages)
+      return progress.askedNobody ? `${answer}; ${progress.reply.from} asked no other node for this request` : answer
+    }
+    case 'unrecorded':
+      if (isTimeout(request)) return `${describeEnding(request)}, and the record does not show more`
+      return outcome === 'ok' ? 'the request was served' : `the request ended with ${code ?? outcome}`
+    case 'not-sent':
+      if (cutOff.length === 0) return `${client} sent no message`
+      return `${client} sent no message; the lab lets it send none to ${listIds(cutOff)} while that link is cut`
+    case 'ended-by-client':
+      return `${client} ended the request itself, without an answer`
+    case 'not-delivered':
+      return `no message of ${client} reached a node in time, and ${describeEnding(request)}`
+    case 'unfinished':
+      return describeUnfinished(progress, request, messages)
+  }
+}
+
+function describeUnfinished(progress: Unfinished, request: ChosenRequest, messages: readonly RequestMessage[]): string {
+  const { recording, unreached, silent, missed, lastReply } = progress
+  const { client } = request
+  const parts = recording.hasAllBodies ? describeMissingReplies(request, messages, recording) : []
+  if (unreached.length > 0) parts.push(`${client} did not reach ${listIds(unreached)}`)
+  if (silent.length > 0) parts.push(`${client} got no answer from ${listIds(silent)}`)
+  if (missed.length > 0) parts.push(`the answer of ${listIds(missed)} did not reach ${client} in time`)
+  if (lastReply !== undefined && (silent.length === 0 || lastReply.fields.code !== undefined))
+    parts.push(`the last answer that came was "${lastReply.label}" from ${lastReply.from}`)
+  parts.push(describeEnding(request))
+  return parts.join('; ')
+}
+
+function describeEnding({ client, outcome }: ChosenRequest): string {
+  return outcome === 'pending' ? `${client} is still waiting` : `${client} gave up`
 }
 
 function describeAnswer(
