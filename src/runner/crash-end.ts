@@ -3,7 +3,7 @@
 import { checksInUse, explainViolation, judgeWithoutReads } from '../lab/expect/check-runner.ts'
 import type { Lab } from '../lab/lab.ts'
 import type { CheckResult, Incident } from '../report/result.ts'
-import { CHECK_TIMEOUT_MS, withTimeout } from './final-checks.ts'
+import { CHECK_TIMEOUT_MS, withTimeout } from './check-timeout.ts'
 
 /** A server writes its stack after its fatal line, and may take a moment to exit. */
 const AFTER_FATAL_LINE_MS = 3_000

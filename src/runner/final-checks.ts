@@ -4,7 +4,6 @@ import { checkCatalog } from '../checkers/catalog.ts'
 import { withStallCheck } from '../lab/application/stalled-work.ts'
 import { findModeCheck, liveChecksInUse } from '../lab/checks/mode-checks.ts'
 import { checkRecovers, RECOVERS_CHECK } from '../lab/checks/recovery/recovers-check.ts'
-import { recoveryMs } from '../lab/checks/recovery/recovery-wait.ts'
 import { checkActionRecovery } from '../lab/commands/action-recovery.ts'
 import { endOpenTransactions } from '../lab/commands/transactions/open-transactions.ts'
 import { alwaysResultToCheck } from '../lab/expect/always-monitor.ts'
@@ -19,13 +18,11 @@ import type { LabRun } from '../language/lab-file/lab-file-types.ts'
 import { NOTHING_LOST } from '../models/id-workload.ts'
 import { ACTIONS_RECOVER, INVARIANTS_CHECK } from '../protocol/mode-checks.ts'
 import type { CheckResult } from '../report/result.ts'
-import type { RunClock } from '../util/io/run-clock.ts'
+import { judgeCheck } from './check-judgement.ts'
+import { resultsInTime } from './check-timeout.ts'
 import { checkTermination } from './recovery-liveness-check.ts'
 import { noteLogs } from './result-notes.ts'
-import { allowStatedDivergence, statedDivergenceOf } from './stated-divergence.ts'
-
-/** The timeout of each check, and of all `always` rules together. A check that reaches a verdict needs far less. */
-export const CHECK_TIMEOUT_MS = 180_000
+import { allowStatedDivergence, type StatedDivergence, statedDivergenceOf } from './stated-divergence.ts'
 
 type CheckProgress = (name: string, done: number, of: number) => void
 
@@ -53,6 +50,18 @@ export async function runFinalChecks(
   return [...ofCluster, ...ofRules]
 }
 
+/** What the phases of `checkCluster` share. */
+interface ClusterEnd {
+  readonly lab: Lab
+  readonly labRun: LabRun
+  readonly signal: AbortSignal
+  readonly onCheck: CheckProgress
+  readonly addedChecks: readonly string[]
+  /** Whether the cluster has a deliberate bug, which may keep it from becoming healthy. */
+  readonly hasExcusedBug: boolean
+  readonly divergence: StatedDivergence | null
+}
+
 /** Undoes the faults, and runs the checks of the mode and those that the lab adds. `labRun` must end where the cluster ends. */
 export async function checkCluster(
   lab: Lab,
@@ -60,69 +69,92 @@ export async function checkCluster(
   signal: AbortSignal,
   onCheck: CheckProgress = () => {},
 ): Promise<readonly CheckResult[]> {
-  const results: CheckResult[] = []
-  const { run } = lab
-  const { addedChecks = [] } = labRun
-  const hasExcusedBug = run.options.bug !== 'none' && labRun.excusesBug !== false
-  const runWithTimeout = async (name: string, work: () => Promise<readonly CheckResult[]>): Promise<void> => {
-    results.push(...(await resultsInTime(run, name, signal, work)))
+  const end: ClusterEnd = {
+    lab,
+    labRun,
+    signal,
+    onCheck,
+    addedChecks: labRun.addedChecks ?? [],
+    hasExcusedBug: lab.run.options.bug !== 'none' && labRun.excusesBug !== false,
+    divergence: statedDivergenceOf(lab, commandsSinceReset(labRun)),
   }
-  const divergence = statedDivergenceOf(lab, commandsSinceReset(labRun))
-  // The recovery would hide what the lab's last fault does to a rule.
+  await observeLastFault(end)
+  const termination = await recover(end)
+  const ofData = await checkData(end, termination)
+  const ofActions = await checkActions(end)
+  const ofService = await checkService(end, termination)
+  return [...(termination === undefined ? [] : [termination]), ...ofData, ...ofActions, ...ofService]
+}
+
+/** The recovery would hide what the lab's last fault does to a rule. */
+async function observeLastFault({ lab, signal }: ClusterEnd): Promise<void> {
   if (!signal.aborted) await lab.always.catchUp()
-  if (run.mode.checks.includes(INVARIANTS_CHECK)) await outlastLastChange(lab, signal)
+  if (lab.run.mode.checks.includes(INVARIANTS_CHECK)) await outlastLastChange(lab, signal)
+}
+
+/** Ends the load, the faults and the open transactions. Returns the result of the check `termination`, if it ran. */
+async function recover({ lab, signal, onCheck, hasExcusedBug }: ClusterEnd): Promise<CheckResult | undefined> {
+  const { run } = lab
   if (run.load.running) await lab.execute(lab.parse('load stop'), { author: 'lab', signal })
-  // A deliberate bug may never become healthy, so skip the recovery check unless there are faults to undo.
   const hasFaults = run.chaos !== null || run.faults().length > 0
   onCheck('termination', 0, 1 + checksInUse(run).length)
-  if (!hasExcusedBug || hasFaults) await runWithTimeout('termination', async () => [await checkTermination(lab, hasExcusedBug)])
-  else lab.session.cancelScheduledFaults()
+  let results: readonly CheckResult[] = []
+  if (hasExcusedBug && !hasFaults) lab.session.cancelScheduledFaults()
+  else results = await resultsInTime(run, 'termination', signal, async () => [await checkTermination(lab, hasExcusedBug)])
   await endOpenTransactions(run)
-  const [termination] = results
-  // Run the checks of node state first, because the history checkers' final reads would trigger read repair. Skip them if injected damage
-  // prevented recovery.
+  return results[0]
+}
+
+async function checkData(end: ClusterEnd, termination: CheckResult | undefined): Promise<readonly CheckResult[]> {
+  const { lab, signal, onCheck } = end
+  // Damage that the lab injected has prevented the recovery.
   const isDestroyed = termination?.verdict === 'invalid' && termination.passed
-  const live = isDestroyed ? [] : await liveChecksInUse(run)
-  // A short lab may end before the first periodic snapshot, without which the invariants would not count as in use.
-  if (run.mode.checks.includes(INVARIANTS_CHECK)) await run.sceneTracker.pollInvariants()
-  const names = [...live.map((spec) => spec.name), ...checksInUse(run)]
-  names.push(...addedChecks.filter((name) => !names.includes(name) && name !== ACTIONS_RECOVER))
-  for (const name of withStallCheck(run, names)) {
-    onCheck(name, names.includes(name) ? 1 + names.indexOf(name) : names.length, 1 + names.length)
-    await runWithTimeout(name, async () => {
-      const verdict = await lab.finalCheck(name)
-      const wanted = expectsViolation(lab.run, labRun, name) ? 'invalid' : 'valid'
-      // With a deliberate bug, the invariants check passes whatever its verdict: whether it catches the bug depends on
-      // timing.
-      const isExcused = name === INVARIANTS_CHECK && wanted === 'valid' && hasExcusedBug
-      if (isExcused && verdict.verdict === 'invalid') return [{ name, ...verdict, passed: true, excused: true }]
-      const isIdle = hasNoData(run, name) && !addedChecks.includes(name)
-      // Nobody can read the data of a cluster that the lab has destroyed, and expects not to recover.
-      const isUnreadable = isDestroyed && isStatedViolation(lab, 'termination')
-      if (verdict.verdict === 'unknown' && (isIdle || isUnreadable)) return []
-      lab.session.hasJudged ||= !isIdle
-      warnIfVerdictStale(lab, name, verdict)
-      const why = verdict.notJudged === undefined ? verdict.why : `${verdict.why}; ${verdict.notJudged}`
-      // A later write can hide a loss that the lab has shown.
-      const passed = isExcused || verdict.verdict === wanted || (verdict.verdict !== 'unknown' && isStatedViolation(lab, name))
-      return [await allowStatedDivergence(run, divergence, { name, ...verdict, why, passed })]
-    })
+  const names = await dataCheckNames(end, isDestroyed)
+  const results: CheckResult[] = []
+  for (const name of withStallCheck(lab.run, names)) {
+    const done = names.includes(name) ? 1 + names.indexOf(name) : names.length
+    onCheck(name, done, 1 + names.length)
+    results.push(...(await resultsInTime(lab.run, name, signal, () => runDataCheck(end, name, isDestroyed))))
   }
-  if (!signal.aborted) results.push(...(await actionRecoveryResults(lab, addedChecks, signal)))
-  if (termination?.verdict === 'valid' && !hasExcusedBug)
-    await runWithTimeout(RECOVERS_CHECK, () => checkRecovers(run, lab.exercised.chaos !== undefined))
   return results
 }
 
-async function resultsInTime(
-  run: Run,
-  name: string,
-  signal: AbortSignal,
-  work: () => Promise<readonly CheckResult[]>,
+/** The checks of node state come first, because the history checkers' final reads would trigger read repair. */
+async function dataCheckNames({ lab: { run }, addedChecks }: ClusterEnd, isDestroyed: boolean): Promise<readonly string[]> {
+  const live = isDestroyed ? [] : await liveChecksInUse(run)
+  // A short lab may end before the first periodic snapshot, without which the invariants would not count as in use.
+  if (run.mode.checks.includes(INVARIANTS_CHECK)) await run.sceneTracker.pollInvariants()
+  const inUse = [...live.map((spec) => spec.name), ...checksInUse(run)]
+  return [...inUse, ...addedChecks.filter((name) => !inUse.includes(name) && name !== ACTIONS_RECOVER)]
+}
+
+async function runDataCheck(end: ClusterEnd, name: string, isDestroyed: boolean): Promise<CheckResult[]> {
+  const { lab, labRun, addedChecks, hasExcusedBug, divergence } = end
+  const { run } = lab
+  const verdict = await lab.finalCheck(name)
+  const isIdle = hasNoData(run, name) && !addedChecks.includes(name)
+  const judgement = judgeCheck(verdict.verdict, {
+    expectsViolation: expectsViolation(run, labRun, name),
+    hasShownViolation: isStatedViolation(lab, name),
+    judgesBug: name === INVARIANTS_CHECK && hasExcusedBug,
+    isIdle,
+    isUnreadable: isDestroyed && isStatedViolation(lab, 'termination'),
+  })
+  if (judgement === 'omitted') return []
+  if (judgement === 'excused') return [{ name, ...verdict, passed: true, excused: true }]
+  lab.session.hasJudged ||= !isIdle
+  warnIfVerdictStale(lab, name, verdict)
+  const why = verdict.notJudged === undefined ? verdict.why : `${verdict.why}; ${verdict.notJudged}`
+  return [await allowStatedDivergence(run, divergence, { name, ...verdict, why, passed: judgement === 'passed' })]
+}
+
+/** Checks that each node and key of a healthy cluster serves again. */
+async function checkService(
+  { lab, signal, hasExcusedBug }: ClusterEnd,
+  termination: CheckResult | undefined,
 ): Promise<readonly CheckResult[]> {
-  if (signal.aborted) return []
-  const timeoutMs = CHECK_TIMEOUT_MS * run.options.patience + recoveryMs(run)
-  return (await withTimeout(run.clock, timeoutMs, signal, work())) ?? [timedOutResult(name, timeoutMs)]
+  if (termination?.verdict !== 'valid' || hasExcusedBug) return []
+  return resultsInTime(lab.run, RECOVERS_CHECK, signal, () => checkRecovers(lab.run, lab.exercised.chaos !== undefined))
 }
 
 /** Whether the lab's data gives a check that it did not ask for nothing to judge. The result says so through `outOfScopeOf`. */
@@ -137,7 +169,8 @@ function isStatedViolation({ session: { statedViolations } }: Lab, name: string)
 }
 
 /** The check has its own time limits. A violation that the command `check` has found stands, and is not awaited a second time. */
-async function actionRecoveryResults({ run, session }: Lab, addedChecks: readonly string[], signal: AbortSignal): Promise<CheckResult[]> {
+async function checkActions({ lab: { run, session }, addedChecks, signal }: ClusterEnd): Promise<CheckResult[]> {
+  if (signal.aborted) return []
   const earlier = run.checked.get(ACTIONS_RECOVER)?.verdict
   if (earlier?.verdict === 'invalid') return [{ name: ACTIONS_RECOVER, ...earlier, passed: false }]
   if (!addedChecks.includes(ACTIONS_RECOVER)) return []
@@ -157,19 +190,6 @@ async function outlastLastChange({ run, session }: Lab, signal: AbortSignal): Pr
     { run, session, signal, author: 'lab' },
     { not: false, claim, time: null, text: INVARIANTS_CHECK },
   )?.waitUntilClosed()
-}
-
-export async function withTimeout<T>(clock: RunClock, ms: number, signal: AbortSignal, work: Promise<T>): Promise<T | null> {
-  const done = new AbortController()
-  try {
-    return await Promise.race([work, clock.delay(ms, AbortSignal.any([signal, done.signal])).then(() => null)])
-  } finally {
-    done.abort()
-  }
-}
-
-function timedOutResult(name: string, ms: number): CheckResult {
-  return { name, verdict: 'unknown', why: `no verdict within ${ms / 1000} s`, witness: [], operations: 0, open: 0, passed: false }
 }
 
 /**

@@ -7,7 +7,7 @@ import { sessionChecks } from '../lab/run/checking/unchecked-operations.ts'
 import type { Run } from '../lab/run/run.ts'
 import { namedVerdict } from '../report/caveats.ts'
 import type { NamedVerdict } from '../report/result.ts'
-import { CHECK_TIMEOUT_MS, withTimeout } from './final-checks.ts'
+import { CHECK_TIMEOUT_MS, withTimeout } from './check-timeout.ts'
 
 const LINEARIZABLE = 'linearizable'
 
