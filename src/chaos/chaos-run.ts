@@ -1,5 +1,6 @@
 /** Carries out a plan: the search in the simulator, and then short labs and rounds in turn. The command `run` plays each lab. */
 import { optionsFromSettings } from '../lab/run/options-from-settings.ts'
+import type { RunOptions } from '../lab/run/run-options.ts'
 import type { RunResult, SuiteResult } from '../report/result.ts'
 import type { LabPlayer, SuiteOutput } from '../runner/lab-player.ts'
 import type { ChaosPlan } from './plan.ts'
@@ -19,7 +20,7 @@ export class ChaosRun {
   readonly firstBatch: readonly string[]
   readonly #plan: ChaosPlan
   readonly #series: RoundSeries
-  readonly #options: ReturnType<typeof optionsFromSettings>
+  readonly #options: Omit<RunOptions, 'baseDir' | 'patience'>
   #hasSearchJudged = false
   #warnIfNothingJudged: Amendment = (round) => round
 

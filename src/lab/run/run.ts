@@ -40,6 +40,7 @@ import { AppSupervisor } from './application/app-supervisor.ts'
 import { ApplicationLinks } from './application/application-links.ts'
 import { ApplicationState } from './application/application-state.ts'
 import { ChangeLog } from './change-log.ts'
+import { ChaosOverrides } from './chaos-overrides.ts'
 import type { TimedVerdict } from './checking/unchecked-operations.ts'
 import type { LoadRunner } from './clients/load-runner.ts'
 import { isPlainRequest } from './clients/operation-reports.ts'
@@ -134,8 +135,7 @@ export class Run implements RunPort {
   readonly faultPairing = new FaultPairing()
   readonly members = new MembershipClient(this)
   readonly leaving = new LeaveTracker(this)
-  /** The clock skew or disk delay that chaos injected on each node, and the value that it replaced. */
-  readonly chaosOverrides = new Map<string, { readonly previous: number; readonly injected: number }>()
+  readonly chaosOverrides = new ChaosOverrides()
   /** Number of `chaos start` commands so far. It is part of the seed, so each start draws different faults. */
   chaosStarts = 0
   /** The further time that the checks of liveness give a user's protocol after a fault with `hold=`. */
