@@ -1,5 +1,5 @@
 /** Disk faults applied to a node's files from outside: power failure, bit flip and wipe. */
-import { existsSync, readdirSync, readFileSync, readSync, rmSync, writeSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, readFileSync, readSync, rmSync, writeSync } from 'node:fs'
 import { crc32 } from 'node:zlib'
 import { assert } from '../protocol/assert.ts'
 import type { EndpointId, Stream } from '../protocol/machine.ts'
@@ -10,7 +10,6 @@ import { tornRange } from '../runtime/node/wal/torn-tail.ts'
 import { listSegmentFiles, markPath, type SegmentFile, truncateSegments } from '../runtime/process/disk/segment-files.ts'
 import { messageOf } from '../util/error-message.ts'
 import { EnvironmentFailure } from '../util/io/environment-errors.ts'
-import { makeFolder } from '../util/io/make-folder.ts'
 import { withOpenFile } from '../util/io/with-open-file.ts'
 
 /** The layout of one stream of the write-ahead log. All fields are byte offsets in the stream. */
@@ -98,7 +97,7 @@ export function flipBitAt(fd: number, offset: number, random: Random): number {
 export function emptyFolder(dataDir: string): void {
   try {
     rmSync(dataDir, { recursive: true, force: true })
-    makeFolder(dataDir)
+    mkdirSync(dataDir, { recursive: true })
   } catch (error) {
     throw new EnvironmentFailure(`cannot empty ${dataDir}: ${messageOf(error)}`, error)
   }

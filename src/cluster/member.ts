@@ -1,6 +1,6 @@
 /** The state of a cluster member that outlives its process: its folder, incarnation number, and disk and clock faults. */
 
-import { existsSync } from 'node:fs'
+import { existsSync, mkdirSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { isNode } from '../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../protocol/machine.ts'
@@ -8,7 +8,6 @@ import type { NodeView } from '../protocol/mode.ts'
 import { type ClockFault, type DiskFault, NO_CLOCK_FAULT, NO_DISK_FAULT } from '../runtime/process/ipc-messages.ts'
 import { messageOf } from '../util/error-message.ts'
 import { EnvironmentFailure } from '../util/io/environment-errors.ts'
-import { makeFolder } from '../util/io/make-folder.ts'
 import { Semaphore } from '../util/io/semaphore.ts'
 import type { FileFault } from './file-faults.ts'
 import type { FolderSnapshot } from './folder-snapshot.ts'
@@ -68,8 +67,8 @@ export class Member {
     this.dataDir = hasDisk ? join(runDir, 'data', id) : null
     this.logFile = join(runDir, 'nodes', `${id}.log`)
     try {
-      if (this.dataDir !== null) makeFolder(this.dataDir)
-      makeFolder(join(runDir, 'nodes'))
+      if (this.dataDir !== null) mkdirSync(this.dataDir, { recursive: true })
+      mkdirSync(join(runDir, 'nodes'), { recursive: true })
     } catch (error) {
       throw new EnvironmentFailure(`cannot write the run folder ${runDir}: ${messageOf(error)}`, error)
     }

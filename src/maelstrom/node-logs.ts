@@ -1,9 +1,8 @@
 /** Makes the nodes' logs available as `node-logs/NAME.log`, and follows them for `--log-stderr`. */
-import { closeSync, copyFileSync, linkSync, openSync, readSync, statSync } from 'node:fs'
+import { closeSync, copyFileSync, linkSync, mkdirSync, openSync, readSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { StringDecoder } from 'node:string_decoder'
 import type { EndpointId } from '../protocol/machine.ts'
-import { makeFolder } from '../util/io/make-folder.ts'
 import { writeStoreFile } from './results/store-folder.ts'
 
 /** The most that `readNewLines` takes from one log at a time, and the length at which it breaks an unfinished line. */
@@ -24,7 +23,7 @@ export class NodeLogs {
 
   /** Creates the logs before the nodes start. Each is a hard link, so that `tail -f` and `grep -r` both work on it. */
   constructor(folder: string, ids: readonly EndpointId[], names: readonly string[]) {
-    for (const name of ['nodes', 'node-logs']) makeFolder(join(folder, name))
+    for (const name of ['nodes', 'node-logs']) mkdirSync(join(folder, name), { recursive: true })
     this.#logs = ids.map((id, at) => {
       const name = names[at] ?? id
       const file = join(folder, 'nodes', `${id}.log`)

@@ -4,7 +4,7 @@
  */
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs'
 import { join } from 'node:path'
-import { isFolder } from '../util/io/make-folder.ts'
+import { isFolder } from '../util/io/is-folder.ts'
 import { ownerStateOf } from '../util/io/process-identity.ts'
 
 const MAX_LISTED_RUNS = 5

@@ -1,16 +1,15 @@
 /** `splitbrain new --applications DIR` and `--failovers DIR`: copy the example applications, or the labs that test the user's own. */
-import { lstatSync, readdirSync, readFileSync } from 'node:fs'
+import { lstatSync, mkdirSync, readdirSync, readFileSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import { failoversFolder, labsFolder } from '../runner/bundled-labs.ts'
 import { findMarkdownFiles, pathKindOf } from '../runner/markdown-files.ts'
 import { commandHint, shellQuote } from '../util/io/command-hint.ts'
-import { makeFolder } from '../util/io/make-folder.ts'
 import { UsageError } from '../util/usage-error.ts'
 import { writeNewFile } from './create-without-overwrite.ts'
 
 /** Writes all files, or none if one of them exists. */
 function copyFiles(source: string, files: readonly string[], target: string): void {
-  for (const name of files) makeFolder(dirname(join(target, name)))
+  for (const name of files) mkdirSync(dirname(join(target, name)), { recursive: true })
   const taken = files.map((name) => join(target, name)).find((path) => lstatSync(path, { throwIfNoEntry: false }) !== undefined)
   if (taken !== undefined) throw new UsageError(`${taken} already exists`)
   for (const name of files) writeNewFile(join(target, name), readFileSync(join(source, name)))

@@ -1,6 +1,6 @@
 /** `splitbrain new --autograder EXERCISE`: writes what a teacher uploads to Gradescope or Classroom 50. */
 
-import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { join, posix } from 'node:path'
 import { checkExerciseKey } from '../marking/exercise-key-check.ts'
 import { classroom50Script, runAutograderScript, SETUP_SCRIPT } from '../marking/platforms/launch-scripts.ts'
@@ -9,7 +9,6 @@ import { CLASSROOM50_MAX_MIB } from '../marking/platforms/platform-limits.ts'
 import { type PackedFile, zipOf } from '../marking/platforms/zip-writer.ts'
 import type { SubmissionRunner } from '../marking/runs/run-in-one-mode.ts'
 import { packagePath, packageVersion } from '../package.ts'
-import { makeFolder } from '../util/io/make-folder.ts'
 import { UsageError } from '../util/usage-error.ts'
 import { writeNewFile } from './create-without-overwrite.ts'
 
@@ -25,7 +24,7 @@ export async function newAutograder(given: string, runSimulated: SubmissionRunne
     { name: 'setup.sh', content: SETUP_SCRIPT, executable: true },
     { name: 'run_autograder', content: runAutograderScript(key), executable: true },
   ]
-  makeFolder(target)
+  mkdirSync(target, { recursive: true })
   writeNewFile(join(target, 'gradescope.zip'), zipOf([...scripts, ...below('key', files), ...program]))
   const lines = [
     `wrote ${target}, with Splitbrain ${packageVersion()} and without the solution`,
@@ -46,7 +45,7 @@ export async function newAutograder(given: string, runSimulated: SubmissionRunne
         `Only ${join(target, 'gradescope.zip')} was written. Move large files out of the key's folder, remove ${target}, and try again`,
     )
   const folder = join(target, 'classroom50')
-  makeFolder(folder)
+  mkdirSync(folder, { recursive: true })
   writeNewFile(join(folder, 'autograder.py'), script)
   writeNewFile(join(folder, 'marker.zip'), marker)
   return [

@@ -1,12 +1,11 @@
 /** `splitbrain new --exercise NAME DIR`: copies a programming exercise without its solution. */
 
-import { existsSync } from 'node:fs'
+import { existsSync, mkdirSync } from 'node:fs'
 import { basename, dirname, join, relative } from 'node:path'
 import { findChallengeKey, findExercise, HIDDEN_STAGES, noExerciseMessage, RULES, SKELETON, SOLUTION } from '../course/exercise-lookup.ts'
 import { findMarkdownFiles, pathKindOf } from '../runner/markdown-files.ts'
 import { readBounded } from '../util/io/bounded-read.ts'
 import { commandHint } from '../util/io/command-hint.ts'
-import { makeFolder } from '../util/io/make-folder.ts'
 import { UsageError } from '../util/usage-error.ts'
 import { writeNewFile } from './create-without-overwrite.ts'
 import { provideDeclarations, referenceLine } from './editor-type-declarations.ts'
@@ -29,7 +28,7 @@ export function newExercise(name: string, target: string): string[] {
   const taken = files.map((file) => join(target, file)).find((path) => existsSync(path))
   if (taken !== undefined) throw new UsageError(`${taken} already exists`)
   for (const file of files) {
-    makeFolder(dirname(join(target, file)))
+    mkdirSync(dirname(join(target, file)), { recursive: true })
     writeNewFile(join(target, file), forStudent(file, readBounded(join(source, file)), target))
   }
   return [

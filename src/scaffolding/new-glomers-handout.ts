@@ -1,12 +1,11 @@
 /** `splitbrain new --exercise KEY DIR` for Maelstrom challenges: writes the task, and a first node that passes the echo challenge. */
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type KeyChallenge, readGlomersKey, testCommand } from '../marking/nodes/glomers-key.ts'
 import { NODE_FILE } from '../marking/nodes/node-commands.ts'
 import { packagePath } from '../package.ts'
 import { pathKindOf } from '../runner/markdown-files.ts'
 import { commandHint, shellQuote } from '../util/io/command-hint.ts'
-import { makeFolder } from '../util/io/make-folder.ts'
 import { plural } from '../util/plural.ts'
 import { UsageError } from '../util/usage-error.ts'
 import { writeNewFile } from './create-without-overwrite.ts'
@@ -23,7 +22,7 @@ export function newGlomersHandout(keyFile: string, target: string): string[] {
   const files = new Map([['README.md', taskOf(shown)], ...(hasCommands ? [] : [NODE_FILE, 'node.py'].map(starter))])
   const taken = [...files.keys()].map((name) => join(target, name)).find((path) => existsSync(path))
   if (taken !== undefined) throw new UsageError(`${taken} already exists`)
-  makeFolder(target)
+  mkdirSync(target, { recursive: true })
   for (const [name, content] of files) writeNewFile(join(target, name), content)
   const [first] = shown
   const test = first === undefined ? [] : [`test the first challenge in ${shellQuote(target)} with:`, `  ${commandHint(commandOf(first))}`]

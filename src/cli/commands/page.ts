@@ -5,7 +5,7 @@ import { checkChallenges, titleWarnings } from '../../browser-lab/pack/challenge
 import { type KeptSolutions, MAX_LAB_BYTES, type PackedLabs, packLabs } from '../../browser-lab/pack/packed-labs.ts'
 import { pageHtml } from '../../browser-lab/pack/page-html.ts'
 import { exit } from '../../util/exit-code-table.ts'
-import { isFolder } from '../../util/io/make-folder.ts'
+import { isFolder } from '../../util/io/is-folder.ts'
 import { guardOutputs } from '../../util/io/output-guard.ts'
 import { outputKinds } from '../../util/io/output-kinds.ts'
 import { plural } from '../../util/plural.ts'

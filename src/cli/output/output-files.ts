@@ -1,12 +1,11 @@
 /** Writes a command's output files, and checks that they are writable before the work starts. */
 
-import { accessSync, closeSync, constants, lstatSync, openSync, readlinkSync, rmSync, statSync } from 'node:fs'
+import { accessSync, closeSync, constants, lstatSync, mkdirSync, openSync, readlinkSync, rmSync, statSync } from 'node:fs'
 import { dirname, parse, resolve } from 'node:path'
 import { attempt } from '../../util/attempt.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { type WriteOptions, writeFileAtomically } from '../../util/io/atomic-write.ts'
 import { EnvironmentFailure } from '../../util/io/environment-errors.ts'
-import { makeFolder } from '../../util/io/make-folder.ts'
 import type { CliContext } from '../context.ts'
 
 export class OutputUnwritable extends EnvironmentFailure {
@@ -16,7 +15,7 @@ export class OutputUnwritable extends EnvironmentFailure {
 /** Like `writeFileAtomically`, but also creates the file's folder. */
 export function writeOutput(file: string, content: string | Uint8Array, options?: WriteOptions): void {
   // If the folder cannot be made, the write fails too, and its error names the file.
-  attempt(() => makeFolder(dirname(file)))
+  attempt(() => mkdirSync(dirname(file), { recursive: true }))
   writeFileAtomically(file, content, options)
 }
 
@@ -50,7 +49,7 @@ function probeOutput(file: string): void {
     // Writing to a dangling symlink creates its target, so probe the target.
     probeOutput(resolve(dirname(file), readlinkSync(file)))
   } else {
-    makeFolder(dirname(file))
+    mkdirSync(dirname(file), { recursive: true })
     closeSync(openSync(file, 'wx'))
     rmSync(file)
   }

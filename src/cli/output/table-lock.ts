@@ -1,10 +1,9 @@
 /** Lets one command at a time write a table of marks. */
-import { existsSync, rmSync } from 'node:fs'
+import { existsSync, mkdirSync, rmSync } from 'node:fs'
 import { basename, dirname } from 'node:path'
 import { attempt } from '../../util/attempt.ts'
 import { followLinks } from '../../util/io/atomic-write.ts'
 import { takeLock } from '../../util/io/lock-file.ts'
-import { makeFolder } from '../../util/io/make-folder.ts'
 import { isStoredFile } from '../../util/io/output-guard.ts'
 import { UsageError } from '../../util/usage-error.ts'
 
@@ -28,6 +27,6 @@ export async function withTableLock<T>(table: string | undefined, work: () => Pr
 
 function lockPathOf(table: string): string {
   const target = followLinks(table)
-  makeFolder(dirname(target))
+  mkdirSync(dirname(target), { recursive: true })
   return `${dirname(target)}/.${basename(target)}.splitbrain-lock`
 }

@@ -4,6 +4,7 @@
  */
 
 import { createHash } from 'node:crypto'
+import { mkdirSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { editedRows, readTotalsRows, type TotalsRow } from '../../marking/csv/totals-edits.ts'
 import { sanitiseLine } from '../../marking/mark-row.ts'
@@ -11,7 +12,6 @@ import { attempt } from '../../util/attempt.ts'
 import { exit } from '../../util/exit-code-table.ts'
 import { writeFileAtomically } from '../../util/io/atomic-write.ts'
 import { readBounded } from '../../util/io/bounded-read.ts'
-import { makeFolder } from '../../util/io/make-folder.ts'
 import { isStoredFile } from '../../util/io/output-guard.ts'
 import { stateFolder } from '../../util/io/state-folder.ts'
 import { decodeText } from '../../util/io/text-decoding.ts'
@@ -59,7 +59,7 @@ function hashesOf(text: string): string[] {
 }
 
 function writeRecord(path: string, text: string): void {
-  makeFolder(dirname(path), 0o700)
+  mkdirSync(dirname(path), { recursive: true, mode: 0o700 })
   writeFileAtomically(path, hashesOf(text).join('\n'))
 }
 

@@ -3,12 +3,11 @@
  * file affects only one lesson.
  */
 
-import { readdirSync } from 'node:fs'
+import { mkdirSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { writeFileAtomically } from '../../util/io/atomic-write.ts'
 import { readBounded } from '../../util/io/bounded-read.ts'
 import { systemReasonOf } from '../../util/io/environment-errors.ts'
-import { makeFolder } from '../../util/io/make-folder.ts'
 
 export interface LessonProgress {
   readonly mode: string
@@ -59,7 +58,7 @@ export function saveProgress(folder: string, name: string, progress: LessonProgr
   const before = readProgressFile(file)
   const merged = before === null ? progress : mergeProgress(before, progress)
   try {
-    makeFolder(folder, 0o700)
+    mkdirSync(folder, { recursive: true, mode: 0o700 })
     writeFileAtomically(file, `${JSON.stringify({ version: VERSION, ...merged })}\n`, { mode: 0o600 })
     return null
   } catch (error) {

@@ -1,11 +1,10 @@
 /** A read-only Unix socket server that streams a lab's displayed state to dashboards. It does no work while none is attached. */
-import { chmodSync } from 'node:fs'
+import { chmodSync, mkdirSync } from 'node:fs'
 import { createServer, type Server, type Socket } from 'node:net'
 import { join } from 'node:path'
 import type { Scene } from '../../events/scene/scene.ts'
 import { packageVersion } from '../../package.ts'
 import { commandHintForAnyFolder } from '../../util/io/command-hint.ts'
-import { makeFolder } from '../../util/io/make-folder.ts'
 import { onProcessEnd } from '../../util/io/process-end.ts'
 import { ATTACH_PROTOCOL_VERSION, type AttachBusy, type AttachBye, type AttachHello, SNAPSHOT_EVERY_MS } from './attach-protocol.ts'
 import { snapshotLine } from './scene-snapshot.ts'
@@ -44,7 +43,7 @@ export class AttachServer {
   static async open(lab: AttachableLab, folder: string, everyMs: number = SNAPSHOT_EVERY_MS): Promise<AttachServer> {
     labCount += 1
     const path = join(folder, socketName(process.pid, labCount))
-    makeFolder(folder, 0o700)
+    mkdirSync(folder, { recursive: true, mode: 0o700 })
     // Restrict the folder to its owner, because its permissions are the socket's only access control.
     chmodSync(folder, 0o700)
     liveSockets(folder)

@@ -3,7 +3,6 @@ import { appendFileSync, lstatSync, mkdirSync, rmSync, symlinkSync } from 'node:
 import { dirname, join, relative } from 'node:path'
 import { writeFileAtomically } from '../../util/io/atomic-write.ts'
 import { EnvironmentFailure, systemReasonOf } from '../../util/io/environment-errors.ts'
-import { makeFolder } from '../../util/io/make-folder.ts'
 
 export const STORE = 'store'
 
@@ -12,7 +11,7 @@ export function makeStoreFolder(baseDir: string, workload: string, now: Date): s
   const store = join(baseDir, STORE)
   const parent = join(store, workload)
   try {
-    makeFolder(parent)
+    mkdirSync(parent, { recursive: true })
     const folder = newFolder(parent, now.getTime())
     for (const link of [join(store, 'current'), join(store, 'latest'), join(parent, 'latest')]) replaceLink(link, folder)
     return folder

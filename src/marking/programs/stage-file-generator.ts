@@ -2,16 +2,15 @@
  * Generates the file that runs one stage of an exercise: a protocol for `--mode` that combines the student's code with the teacher's rules.
  */
 import { createHash } from 'node:crypto'
-import { realpathSync, writeFileSync } from 'node:fs'
+import { mkdirSync, realpathSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { makeLabDataFolder } from '../../util/io/lab-data-folder.ts'
-import { makeFolder } from '../../util/io/make-folder.ts'
 import type { Exercise } from './exercise-loader.ts'
 
 /** Creates a working folder named by a hash of `inputs`. It is inside `baseDir`, so that imports find the packages installed there. */
 export function stagingFolder(baseDir: string, inputs: readonly unknown[]): string {
   const folder = join(makeLabDataFolder(baseDir), 'stages', createHash('sha256').update(JSON.stringify(inputs)).digest('hex').slice(0, 12))
-  makeFolder(folder)
+  mkdirSync(folder, { recursive: true })
   return realpathSync(folder)
 }
 

@@ -1,10 +1,10 @@
 /** Writes a run's HTML page to a file, using a worker thread. */
 
+import { mkdirSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import { Worker } from 'node:worker_threads'
 import { bundlePath } from '../../util/io/bundle-paths.ts'
 import { EnvironmentFailure, systemReasonOf } from '../../util/io/environment-errors.ts'
-import { makeFolder } from '../../util/io/make-folder.ts'
 import { requireRunFolder } from '../run-lookup.ts'
 import type { SharingOptions } from '../sharing/shared-view.ts'
 import type { PageRequest } from './render-worker.ts'
@@ -39,7 +39,7 @@ export class PreparedPage {
   async write(): Promise<number> {
     requireRunFolder(this.#folder)
     try {
-      makeFolder(dirname(resolve(this.#file)))
+      mkdirSync(dirname(resolve(this.#file)), { recursive: true })
       this.#thread ??= this.#startThread(false)
       this.#thread.worker.postMessage('render')
       return await this.#thread.bytes

@@ -2,7 +2,7 @@
  * Saves a run that did not use the lab, such as a simulation, as a run folder that `replay` and `report` can read. The saved run does not
  * become the `latest` run.
  */
-import { existsSync, readdirSync, rmSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs'
 import { join, resolve, sep } from 'node:path'
 import type { LabEvent, SampledStatusRow } from '../../events/event-types.ts'
 import { FOLDER_SCHEDULE, formatSavedSteps, STEPS_FILE } from '../../events/saved-steps.ts'
@@ -12,7 +12,7 @@ import { packageVersion } from '../../package.ts'
 import { isNode } from '../../protocol/endpoint-ids.ts'
 import { writeFileAtomically } from '../../util/io/atomic-write.ts'
 import { EnvironmentFailure, systemReasonOf } from '../../util/io/environment-errors.ts'
-import { isFolder, makeFolder } from '../../util/io/make-folder.ts'
+import { isFolder } from '../../util/io/is-folder.ts'
 import type { CheckResult } from '../result.ts'
 import type { SavedResult } from './model.ts'
 
@@ -51,7 +51,7 @@ export function saveRun(folder: string, run: RunDescription): void {
 export function writeRunFiles(folder: string, run: RunDescription): void {
   const lines = (items: readonly object[]): string => items.map((item) => `${JSON.stringify(item)}\n`).join('')
   try {
-    makeFolder(folder)
+    mkdirSync(folder, { recursive: true })
     writeFileAtomically(join(folder, MARK_FILE), '')
     if (run.steps) writeFileAtomically(join(folder, STEPS_FILE), formatSavedSteps(run.steps))
     if (run.scheduleText) writeFileAtomically(join(folder, FOLDER_SCHEDULE), run.scheduleText)

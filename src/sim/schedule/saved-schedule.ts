@@ -1,6 +1,6 @@
 /** Saves a schedule as a file, with its start state and the outcome of each step, and reads such a file. */
 
-import { existsSync, statSync } from 'node:fs'
+import { existsSync, mkdirSync, statSync } from 'node:fs'
 import { dirname, join, relative, resolve, sep } from 'node:path'
 import { FOLDER_SCHEDULE, MAX_SAVED_STEPS, type SavedSteps } from '../../events/saved-steps.ts'
 import { stepDetails } from '../../events/step-text.ts'
@@ -10,7 +10,7 @@ import { PRINT_VERB } from '../../protocol/step-phrases.ts'
 import { writeFileAtomically } from '../../util/io/atomic-write.ts'
 import { readBounded } from '../../util/io/bounded-read.ts'
 import { EnvironmentFailure, systemReasonOf } from '../../util/io/environment-errors.ts'
-import { isFolder, makeFolder } from '../../util/io/make-folder.ts'
+import { isFolder } from '../../util/io/is-folder.ts'
 import { decodeText, TextDecodingError } from '../../util/io/text-decoding.ts'
 import { printable } from '../../util/text-width.ts'
 import { ruleMeaning } from '../invariants/rule-meanings.ts'
@@ -154,7 +154,7 @@ export function saveSchedule(path: string, run: ScheduleInMode): void {
   if (text === null)
     throw new ScheduleFileError(`${path} was not written: the run is too long for a schedule file. Shrink it with --minimise`)
   try {
-    makeFolder(folder)
+    mkdirSync(folder, { recursive: true })
     writeFileAtomically(path, text)
   } catch (cause) {
     throw new EnvironmentFailure(`cannot write ${path}: ${systemReasonOf(cause)}`, cause)

@@ -1,8 +1,7 @@
 /** Saves the command history in the user's state folder. I/O errors are ignored, so the prompt works without a writable home. */
-import { appendFileSync, readFileSync } from 'node:fs'
+import { appendFileSync, mkdirSync, readFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { writeFileAtomically } from '../../util/io/atomic-write.ts'
-import { makeFolder } from '../../util/io/make-folder.ts'
 import { addToHistory, MAX_HISTORY } from './line-editor.ts'
 
 export function readCommandHistory(file: string): readonly string[] {
@@ -13,7 +12,7 @@ export function readCommandHistory(file: string): readonly string[] {
 export function appendCommandHistory(file: string, lines: readonly string[]): boolean {
   if (lines.length === 0) return true
   try {
-    makeFolder(dirname(file), 0o700)
+    mkdirSync(dirname(file), { recursive: true, mode: 0o700 })
     appendFileSync(file, lines.map((line) => `${line}\n`).join(''), { mode: 0o600 })
     // Let the file grow to twice the limit before truncating it, because truncating loses any line that another lab appends meanwhile.
     if (readLines(file).length > 2 * MAX_HISTORY) truncateHistory(file)

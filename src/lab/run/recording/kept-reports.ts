@@ -1,10 +1,9 @@
 /** Protects the shrunk lab and the bug report in a run folder. A record of their hashes tells whether someone has edited them since. */
 import { createHash } from 'node:crypto'
-import { existsSync, lstatSync, readdirSync, readFileSync } from 'node:fs'
+import { existsSync, lstatSync, mkdirSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { attempt } from '../../../util/attempt.ts'
 import { writeFileAtomically } from '../../../util/io/atomic-write.ts'
-import { makeFolder } from '../../../util/io/make-folder.ts'
 
 const REPORT_NAMES = ['minimal.md', 'bug-report.md', 'bug-report']
 const RECORD_FILE = '.report-hashes'
@@ -21,7 +20,7 @@ export function holdsReport(runFolder: string): boolean {
 export function folderForReport(runFolder: string): string {
   let folder = runFolder
   for (let number = 2; !isAsWritten(folder); number++) folder = join(runFolder, `${LATER_FOLDER}${number}`)
-  makeFolder(folder)
+  mkdirSync(folder, { recursive: true })
   return folder
 }
 

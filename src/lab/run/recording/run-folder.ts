@@ -12,7 +12,6 @@ import { attempt } from '../../../util/attempt.ts'
 import { shellQuote } from '../../../util/io/command-hint.ts'
 import { EnvironmentFailure, systemReasonOf } from '../../../util/io/environment-errors.ts'
 import { makeLabDataFolder } from '../../../util/io/lab-data-folder.ts'
-import { makeFolder } from '../../../util/io/make-folder.ts'
 import { ownerMark } from '../../../util/io/process-identity.ts'
 import { holdsReport } from './kept-reports.ts'
 
@@ -46,7 +45,7 @@ export function makeRunFolder(base: string, seed: number, now: Date): RunFolder 
   let path = runs
   try {
     path = holdsReplays(base) ? newFolder(base, 'r') : openFolder(base, String(seed), now)
-    makeFolder(join(path, 'nodes'))
+    mkdirSync(join(path, 'nodes'), { recursive: true })
   } catch (cause) {
     const advice = '--folder PATH stores runs in another folder (in the API, use the option baseDir)'
     throw new EnvironmentFailure(`cannot write the run folder ${path}: ${systemReasonOf(cause)}; ${advice}`, cause)
@@ -64,7 +63,7 @@ export function makeRunFolder(base: string, seed: number, now: Date): RunFolder 
  */
 export function makeReplayBase(base: string): string {
   try {
-    makeFolder(runsUnder(base))
+    mkdirSync(runsUnder(base), { recursive: true })
     makeLabDataFolder(base)
     const path = mkdtempSync(join(runsUnder(base), REPLAYS))
     writeFileSync(join(path, 'pid'), ownerMark())
@@ -114,7 +113,7 @@ function runsUnder(base: string): string {
 /** Creates a folder that is marked as in use, so that no other process prunes it. */
 function openFolder(base: string, label: string, now: Date): string {
   const stamp = now.toISOString().replace(/[-:]/g, '').replace('T', '-').slice(0, 19)
-  makeFolder(runsUnder(base))
+  mkdirSync(runsUnder(base), { recursive: true })
   makeLabDataFolder(base)
   const path = newFolder(runsUnder(base), `${stamp}-${label}-${process.pid}`)
   writeFileSync(join(path, 'pid'), ownerMark())

@@ -5,7 +5,6 @@ import { dirname, join } from 'node:path'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { EnvironmentFailure, systemReasonOf } from '../../../util/io/environment-errors.ts'
 import { makeLabDataFolder } from '../../../util/io/lab-data-folder.ts'
-import { makeFolder } from '../../../util/io/make-folder.ts'
 import { ownerMark, ownerStateOf } from '../../../util/io/process-identity.ts'
 
 const PREFIX = 'copy-'
@@ -56,9 +55,9 @@ export class DataCopy {
     mkdirSync(this.#folder)
     writeFileSync(join(this.#folder, OWNER_FILE), ownerMark())
     for (const path of filesOf(from)) {
-      makeFolder(dirname(join(this.#folder, path)))
+      mkdirSync(dirname(join(this.#folder, path)), { recursive: true })
       if (!path.endsWith('/')) copyFileSync(join(from, path), join(this.#folder, path), constants.COPYFILE_FICLONE)
-      else makeFolder(join(this.#folder, path))
+      else mkdirSync(join(this.#folder, path), { recursive: true })
       await nextTurn()
     }
   }
