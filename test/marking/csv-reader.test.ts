@@ -1,10 +1,9 @@
-import { csvFormatRows } from 'd3-dsv'
 import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { MarksTable } from '../../src/marking/csv/marks-table.ts'
 import { parseMarksCsv } from '../../src/marking/csv/reader.ts'
 import { joinMarks } from '../../src/marking/csv/table-merge.ts'
-import { MARK_COLUMNS } from '../../src/marking/csv/writer.ts'
+import { formatCsvLine, MARK_COLUMNS } from '../../src/marking/csv/writer.ts'
 
 const HEAD = MARK_COLUMNS.join(',')
 const ROW = ['Jiří', 'crash', '2', '3', '', '', '7', 'same', '7: 2, 8: 2', 'w1', '1', '0.2.0']
@@ -44,6 +43,7 @@ test.each([
   ['a missing column', USUAL.replace('points', 'score'), 'its first line has no column points.'],
   ['an unknown separator', `sep=|\n${MARK_COLUMNS.join('|')}\n`, 'm.csv:1: sep=| cannot be read'],
   ['a quote that is not closed', `${USUAL}"bob,crash\n${USUAL}`, 'm.csv:3: a cell begins with "'],
+  ['an open quote in a later cell', `sep=,\n${USUAL}a,"1\r\n2"\r\nØy,"crash\n${USUAL}`, 'm.csv:6: a cell begins with "'],
 ])('%s is reported', (_, text, why) => {
   expect(() => joined(text)).toThrow(why)
 })
@@ -58,7 +58,7 @@ test('stray whitespace does not duplicate a row, and a total row is not counted 
 test('arbitrary cells survive a write and read round trip', async () => {
   const cell = fc.string({ unit: fc.constantFrom(...'a ,;"\t\n'), maxLength: 6 })
   const property = fc.property(fc.array(fc.array(cell, { minLength: 2, maxLength: 4 }), { minLength: 1, maxLength: 4 }), (rows) => {
-    expect(parseMarksCsv('m.csv', `${HEAD}\n${csvFormatRows(rows)}\n`).rows).toEqual(rows)
+    expect(parseMarksCsv('m.csv', `${HEAD}\n${rows.map((cells) => formatCsvLine(cells, ',')).join('')}`).rows).toEqual(rows)
   })
   await fc.assert(property, { numRuns: 300 })
 })

@@ -1,5 +1,5 @@
 /** Parses a marks table leniently: any supported separator, a `sep=` line, quotes, padding, and columns in any case and order. */
-import { dsvFormat } from 'd3-dsv'
+import { CsvError, parse } from 'csv-parse/sync'
 import { UsageError } from '../../util/usage-error.ts'
 import { type CsvSeparator, MARK_COLUMNS, OWN_COLUMNS, SEPARATORS } from './writer.ts'
 
@@ -40,26 +40,21 @@ export function parseMarksCsv(file: string, text: string): CsvTable {
     throw new UsageError(
       `${file} is not a table of marks: its first line has no column ${missing.join(', ')}. Correct that line, or name another file`,
     )
-  const rejectUnclosedQuote = (at: number): never => {
-    const line = text.slice(0, text.length - body.length + at).split(/\r\n|\n|\r/).length
+  try {
+    const [head = [], ...rows] = parseRows(body, separator)
+    return { separator, hasSepLine: sepLine !== null, head: canonicalHeader(head), rows }
+  } catch (error) {
+    if (!(error instanceof CsvError)) throw error
+    // `error.lines` is where the parser gave up, which may be much later. `error.bytes` counts up to the faulty cell.
+    const lengthBefore = text.length - body.length + Buffer.from(body).toString('utf8', 0, Number(error.bytes)).length
+    const line = text.slice(0, lengthBefore).split(/\r\n|\n|\r/).length
     throw new UsageError(`${file}:${line}: a cell begins with " but has no closing quote. Add it, and write "" for a quote inside the cell`)
   }
-  const padded = firstLine.split(separator).some((name) => name.startsWith(' ') || name.endsWith(' '))
-  const [head = [], ...rows] = dsvFormat(separator).parseRows(normaliseCells(body, separator, padded, rejectUnclosedQuote))
-  return { separator, hasSepLine: sepLine !== null, head: canonicalHeader(head), rows }
 }
 
-/**
- * Works around two quirks of the CSV parser. It would take a space before a quote as text, so that space is removed; if the header's cells
- * are `padded` with spaces, all padding is removed. It would let an unclosed quote swallow the following rows, so such a quote is rejected.
- */
-function normaliseCells(text: string, separator: CsvSeparator, padded: boolean, rejectUnclosedQuote: (at: number) => never): string {
-  const cell = new RegExp(`(?<=^|[${separator}\\r\\n])(?: *("[^"]*(?:""[^"]*)*") *(?=[${separator}\\r\\n]|$)|[^${separator}\\r\\n]+)`, 'g')
-  return text.replace(cell, (found: string, quoted: string | undefined, at: number) => {
-    if (quoted !== undefined) return quoted
-    const plain = padded ? found.trim() : found
-    return plain.startsWith('"') ? rejectUnclosedQuote(at) : plain
-  })
+/** Drops the spaces around a cell, but not those inside its quotes. Throws CsvError. */
+export function parseRows(text: string, delimiter: CsvSeparator): string[][] {
+  return parse(text, { delimiter, record_delimiter: ['\r\n', '\n', '\r'], relax_column_count: true, relax_quotes: true, trim: true })
 }
 
 function canonicalHeader(head: readonly string[]): readonly string[] {

@@ -1,7 +1,7 @@
 /** Tells a file of totals that someone has edited from one that a spreadsheet has only saved again. */
 import { createHash } from 'node:crypto'
-import { dsvFormat } from 'd3-dsv'
-import { SEP_LINE } from './reader.ts'
+import { attempt } from '../../util/attempt.ts'
+import { parseRows, SEP_LINE } from './reader.ts'
 import { numberOf } from './totals.ts'
 import { SEPARATORS, textOfCell } from './writer.ts'
 
@@ -12,11 +12,13 @@ export interface TotalsRow {
   readonly hash: string
 }
 
-/** Reads totals in our own form or in that of a platform. */
+/** Reads totals in our own form or in that of a platform. Throws if the text is no CSV with any separator. */
 export function readTotalsRows(text: string): TotalsRow[] {
   const body = text.replace(/^\ufeff/, '').replace(SEP_LINE, '')
-  const tables = Object.values(SEPARATORS).map((separator) => dsvFormat(separator).parseRows(body).filter(hasText))
-  const [[head = [], ...rows] = []] = tables.sort(([a = []], [b = []]) => b.length - a.length)
+  const tables = Object.values(SEPARATORS).flatMap((separator) => attempt(() => [parseRows(body, separator).filter(hasText)]) ?? [])
+  const [widest] = tables.sort(([a = []], [b = []]) => b.length - a.length)
+  if (widest === undefined) throw new Error('a cell has no closing quote')
+  const [head = [], ...rows] = widest
   return rows.map((cells) => {
     // Each new lab adds a column, in which all earlier students are `missing`.
     const fields = cells.map((cell, at) => [contentOf(head[at] ?? ''), contentOf(cell)])

@@ -1,4 +1,5 @@
 /** The cookies of one login. All requests go to one application, so the attributes that restrict a cookie's use are ignored. */
+import { parseSetCookie } from 'set-cookie-parser'
 import type { HttpAnswer, HttpRequest } from '../exchange.ts'
 
 export class CookieJar {
@@ -32,10 +33,12 @@ export class CookieJar {
 
 /** Max-Age takes precedence over Expires (RFC 6265, section 5.3). */
 export function cookiesOf({ headers }: HttpAnswer): { readonly name: string; readonly value: string; readonly isExpired: boolean }[] {
-  return [headers['set-cookie'] ?? []].flat().flatMap((line) => {
-    const [, name, value = ''] = /^([^=;]+)=([^;]*)/.exec(line) ?? []
-    const maxAge = /;\s*max-age=(-?\d+)/i.exec(line)?.[1]
-    const isExpired = maxAge === undefined ? Date.parse(/;\s*expires=([^;]+)/i.exec(line)?.[1] ?? '') <= Date.now() : Number(maxAge) <= 0
-    return name === undefined ? [] : [{ name: name.trim(), value: value.trim(), isExpired }]
-  })
+  // A value goes back to the application exactly as it came, so it is not decoded.
+  const cookies = parseSetCookie([headers['set-cookie'] ?? []].flat(), { decodeValues: false, silent: true })
+  return cookies
+    .filter(({ name }) => name !== '')
+    .map(({ name, value, maxAge, expires }) => {
+      const isExpired = maxAge === undefined ? expires !== undefined && expires.getTime() <= Date.now() : maxAge <= 0
+      return { name, value, isExpired }
+    })
 }
