@@ -3,6 +3,7 @@
 import { type MarkdownBlock, readBlocks } from '../../util/markdown/block-parser.ts'
 import { figureLabel } from '../../util/markdown/figure-label.ts'
 import { findFrontMatter, splitLines } from '../../util/markdown/front-matter.ts'
+import { type Inline, type References, readInline, referencesIn, takeDefinitions } from '../../util/markdown/inline-parser.ts'
 import { EMPTY_HTML, type Html, html } from './html.ts'
 
 export interface FenceText {
@@ -14,6 +15,11 @@ export interface FenceText {
 
 type DrawFence = (fence: FenceText) => Html | null
 
+interface Context {
+  readonly fence: DrawFence
+  readonly references: References
+}
+
 /**
  * Renders Markdown as HTML. `fence` is called for each fenced code block, even a nested one. It returns HTML for a special block, or null
  * for ordinary code.
@@ -22,20 +28,23 @@ export function renderMarkdown(text: string, fence: DrawFence): Html {
   const lines = splitLines(text)
   const front = findFrontMatter(lines)
   const begin = front?.closed === true ? front.end : 0
-  return renderBlocks(readBlocks(lines.slice(begin)), ({ line, ...rest }) => fence({ ...rest, line: line + begin }))
+  const blocks = readBlocks(lines.slice(begin))
+  return renderBlocks(blocks, { references: referencesIn(blocks), fence: ({ line, ...rest }) => fence({ ...rest, line: line + begin }) })
 }
 
-function renderBlocks(blocks: readonly MarkdownBlock[], fence: DrawFence): Html {
-  return html`${blocks.map((block) => renderBlock(block, fence))}`
+function renderBlocks(blocks: readonly MarkdownBlock[], context: Context): Html {
+  return html`${blocks.map((block) => renderBlock(block, context))}`
 }
 
-function renderBlock(block: MarkdownBlock, fence: DrawFence): Html {
+function renderBlock(block: MarkdownBlock, context: Context): Html {
+  const { fence, references } = context
   switch (block.kind) {
     case 'heading':
-      return renderHeading(block.level, block.text)
-    case 'paragraph':
-      return html`<p>${renderInline(block.text)}</p>
-`
+      return renderHeading(block.level, renderInline(block.text, references))
+    case 'paragraph': {
+      const text = takeDefinitions(block.text)
+      return text === '' ? EMPTY_HTML : html`<p>${renderInline(text, references)}</p>\n`
+    }
     case 'fence': {
       const { info, line, body } = block
       return fence({ info, line, body }) ?? code(body)
@@ -43,16 +52,16 @@ function renderBlock(block: MarkdownBlock, fence: DrawFence): Html {
     case 'code':
       return code(block.body)
     case 'quote':
-      return html`<blockquote>${renderBlocks(block.blocks, fence)}</blockquote>`
+      return html`<blockquote>${renderBlocks(block.blocks, context)}</blockquote>`
     case 'list': {
       const items = block.items.map(
-        (item) => html`<li>${renderListItem(item.blocks, fence)}</li>
+        (item) => html`<li>${renderListItem(item.blocks, context)}</li>
 `,
       )
       return block.ordered ? html`<ol>${items}</ol>` : html`<ul>${items}</ul>`
     }
     case 'table':
-      return table(block.rows)
+      return table(block.rows, references)
     case 'rule':
       return html`<hr/>`
     // HTML blocks are comments for the lesson's author, and are omitted.
@@ -65,45 +74,44 @@ function code(body: readonly string[]): Html {
   return html`<pre><code>${body.join('\n')}</code></pre>`
 }
 
-function renderHeading(level: number, text: string): Html {
+function renderHeading(level: number, title: Html): Html {
   // Shift headings down two levels, because the page uses h1 and h2 itself.
   const depth = Math.min(6, level + 2)
-  return html`<h${depth}${level === 1 ? html` class="lesson-title"` : null}>${renderInline(text)}</h${depth}>\n`
+  return html`<h${depth}${level === 1 ? html` class="lesson-title"` : null}>${title}</h${depth}>\n`
 }
 
-function renderListItem(blocks: readonly MarkdownBlock[], fence: DrawFence): Html {
+function renderListItem(blocks: readonly MarkdownBlock[], context: Context): Html {
   const [first] = blocks
-  return blocks.length === 1 && first?.kind === 'paragraph' ? renderInline(first.text) : renderBlocks(blocks, fence)
+  return blocks.length === 1 && first?.kind === 'paragraph' ? renderInline(first.text, context.references) : renderBlocks(blocks, context)
 }
 
-function table([head = [], ...body]: readonly (readonly string[])[]): Html {
-  return html`<table><thead><tr>${head.map((cell) => html`<th scope="col">${renderInline(cell)}</th>`)}</tr></thead>
+function table([head = [], ...body]: readonly (readonly string[])[], references: References): Html {
+  return html`<table><thead><tr>${head.map((cell) => html`<th scope="col">${renderInline(cell, references)}</th>`)}</tr></thead>
 <tbody>${body.map(
-    (row) => html`<tr>${head.map((_, i) => html`<td>${renderInline(row[i] ?? '')}</td>`)}</tr>
+    (row) => html`<tr>${head.map((_, i) => html`<td>${renderInline(row[i] ?? '', references)}</td>`)}</tr>
 `,
   )}</tbody></table>`
 }
 
-const INLINE =
-  /(?<ticks>`+)(?<code>[^`].*?|)\k<ticks>(?!`)|<!--(?:(?!<!--).)*?-->|\*\*(?<strong>\S(?:[^*]*\S)?)\*\*|(?<![\w*])\*(?<em>\S(?:[^*]*\S)?)\*(?!\w)|(?<!\w)_(?<em2>\S(?:[^_]*\S)?)_(?!\w)|!\[(?<alt>[^[\]]*)\](?:\((?<source>(?:[^()]|\([^()]*\))*)\)|\[[^[\]]*\])|\[(?!!\[)(?<label>[^\]]+)\]\((?<target>[^)\s]+)\)/gs
-
-export function renderInline(text: string): Html {
-  const parts: Html[] = []
-  let at = 0
-  for (const found of text.matchAll(INLINE)) {
-    parts.push(html`${text.slice(at, found.index)}`, renderInlineMatch(found.groups ?? {}))
-    at = found.index + found[0].length
-  }
-  return html`${parts}${text.slice(at)}`
+export function renderInline(text: string, references: References = {}): Html {
+  return html`${readInline(text, references).map(renderNode)}`
 }
 
-function renderInlineMatch({ code, strong, em, em2, alt, source, label, target }: Readonly<Record<string, string | undefined>>): Html {
-  if (code !== undefined) return html`<code>${code}</code>`
-  if (strong !== undefined) return html`<strong>${renderInline(strong)}</strong>`
-  const emphasis = em ?? em2
-  if (emphasis !== undefined) return html`<em>${renderInline(emphasis)}</em>`
-  if (alt !== undefined) return html`<em>${figureLabel(alt, source)}</em>`
-  // What remains without a label is an HTML comment.
-  if (label === undefined || target === undefined) return EMPTY_HTML
-  return /^https?:\/\//.test(target) ? html`<a href="${target}" rel="noreferrer">${renderInline(label)}</a>` : html`${renderInline(label)}`
+function renderNode(node: Inline): Html {
+  switch (node.kind) {
+    case 'text':
+      return html`${node.text}`
+    case 'code':
+      return html`<code>${node.text}</code>`
+    case 'break':
+      return html`<br/>`
+    case 'image':
+      return html`<em>${figureLabel(node.alt, node.source)}</em>`
+    case 'link': {
+      const label = html`${node.children.map(renderNode)}`
+      return /^https?:\/\//.test(node.target) ? html`<a href="${node.target}" rel="noreferrer">${label}</a>` : label
+    }
+    default:
+      return html`<${node.kind}>${node.children.map(renderNode)}</${node.kind}>`
+  }
 }

@@ -23,7 +23,13 @@ describe('the Markdown of a lesson', () => {
     ],
     ['a fence of another kind is code', '```js\na < b\n```', '<pre><code>a &lt; b</code></pre>'],
     ['a link to the web is one', '[a](https://example.org/x)', '<p><a href="https://example.org/x" rel="noreferrer">a</a></p>'],
-    ['a link to a script, or to a file, is its words', '[a](javascript:alert(1)) [b](../x.md)', '<p>a) b</p>'],
+    ['a link to a script, or to a file, is its words', '[a](javascript:alert(1)) [b](../x.md)', '<p>a b</p>'],
+    [
+      'a link may be defined elsewhere',
+      '[a][x]\n\n[x]: https://example.org',
+      '<p><a href="https://example.org" rel="noreferrer">a</a></p>',
+    ],
+    ['a backslash escapes a mark', '\\*a\\* **b *c***', '<p>*a* <strong>b <em>c</em></strong></p>'],
     [
       'a figure loads nothing',
       '![a <b>](https://example.org/x.png)',
