@@ -4,8 +4,7 @@ import { isUtf8 } from 'node:buffer'
 import type { Readable } from 'node:stream'
 import { FileTooLarge } from '../util/io/bounded-read.ts'
 import { LineSplitter } from '../util/io/line-splitter.ts'
-import { ChunkDecoder, detectFormat, requireTextFormat, SAVE_AS_UTF8, TextDecodingError } from '../util/io/text-decoding.ts'
-import { fromWindows1252 } from '../util/io/windows-1252.ts'
+import { ChunkDecoder, encodingOf, fromWindows1252, SAVE_AS_UTF8, TextDecodingError, withoutBom } from '../util/io/text-decoding.ts'
 import { UsageError } from '../util/usage-error.ts'
 
 /** Limit on one input line, far above any valid command, whose value is at most 64 kB. */
@@ -29,7 +28,7 @@ function refuseOverlongLine(): never {
 }
 
 /**
- * Converts the input to UTF-8 if it is UTF-16. The encoding is detected from the first chunk alone, because the sender may wait for an
+ * Converts the input to UTF-8 if it is UTF-16. The encoding is taken from the first chunk alone, because the sender may wait for an
  * answer before it sends more.
  */
 async function* transcodeUtf16(input: Readable): AsyncGenerator<Uint8Array> {
@@ -38,9 +37,7 @@ async function* transcodeUtf16(input: Readable): AsyncGenerator<Uint8Array> {
     for await (const chunk of input) {
       const bytes: Uint8Array = typeof chunk === 'string' ? Buffer.from(chunk) : chunk
       if (decoder === undefined && bytes.length > 0) {
-        const format = detectFormat(bytes)
-        // Read unrecognized binary data as UTF-8: it may be text with a stray zero byte, and the parser rejects bad lines anyway.
-        const encoding = format.kind === 'binary' && format.name === null ? 'utf-8' : requireTextFormat(format).encoding
+        const encoding = encodingOf(bytes)
         decoder = encoding === 'utf-8' ? null : new ChunkDecoder(encoding)
       }
       yield decoder ? Buffer.from(decoder.write(bytes)) : bytes
@@ -53,7 +50,7 @@ async function* transcodeUtf16(input: Readable): AsyncGenerator<Uint8Array> {
 
 /** Decodes a line as UTF-8. Invalid UTF-8 is an error, except in a comment line. */
 function decodeLine(bytes: Buffer, number: number): string {
-  if (isUtf8(bytes)) return number === 1 ? bytes.toString().replace(/^\ufeff/, '') : bytes.toString()
+  if (isUtf8(bytes)) return number === 1 ? withoutBom(bytes.toString()) : bytes.toString()
   const decoded = fromWindows1252(bytes)
   if (decoded.trimStart().startsWith('#')) return decoded
   throw new UsageError(`line ${number} is not valid UTF-8: ${SAVE_AS_UTF8}`)

@@ -280,15 +280,17 @@ function readLabFilesAt(named: string, { stdin }: LabSelection, omit: OnOmission
 }
 
 /**
- * Reads one lab file. `binary` says whether a binary file, like `._lab.md` from macOS, is skipped or is an error. That also holds
- * for a huge document that does not begin like a lab. Text that cannot be decoded is always an error.
+ * Reads one lab file. `binary` says whether a binary file, like `._lab.md` from macOS, or a huge document is skipped or is an error.
+ * A file that begins like a lab is never skipped. Text that cannot be decoded is always an error.
  */
 function labFileAt(path: string, binary: 'skip' | 'refuse'): readonly LabFile[] {
   try {
     return [{ file: displayPath(path), ...readTextFile(path) }]
   } catch (error) {
     if (!(error instanceof TextDecodingError)) throw error
-    if (binary === 'skip' && (error.kind === 'binary' || (error.kind === 'size' && !isLabText(headOf(path))))) return []
+    const maySkip = binary === 'skip' && (error.kind === 'binary' || error.kind === 'size')
+    // Without its zero bytes and its byte-order mark, the start of a lab in UTF-16 or UTF-32 reads as ASCII.
+    if (maySkip && !isLabText(headOf(path).replace(/[\0\ufffd]/g, ''))) return []
     throw new UsageError(error.in(displayPath(path)))
   }
 }

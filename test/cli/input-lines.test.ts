@@ -27,7 +27,7 @@ describe('bytes to lines', () => {
     expect(await collect([Buffer.from('a\rb\r'), Buffer.from('\nc\r\n\r\nd\r')])).toEqual(['a', 'b', 'c', '', 'd'])
     const wide = Buffer.from('\ufeffput å 1\r\nget å\r\n', 'utf16le')
     expect(await collect([wide.subarray(0, 9), wide.subarray(9)])).toEqual(['put å 1', 'get å'])
-    expect(await collect([Buffer.from('put å 1\n', 'utf16le')])).toEqual(['put å 1'])
+    await expect(collect([Buffer.from('put å 1\n', 'utf16le')])).rejects.toThrow('UTF-16 without a byte-order mark')
   })
 
   it('rejects non-UTF-8 characters except in a comment', async () => {

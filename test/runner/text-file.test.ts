@@ -71,9 +71,9 @@ it('in a folder, a binary file is skipped, but a lab in UTF-32 is refused', () =
   const binary = written('mixed/fork.md', Buffer.from([0, 5, 22, 7, 0, 2, 0, 0, 1]))
   const read = (path: string) => readLabs({ paths: [path], stdin: null, tags: [] })
   expect(read(join(folder, 'mixed'))).toHaveLength(1)
-  expect(() => read(binary)).toThrow('fork.md: is binary data')
+  expect(() => read(binary)).toThrow('fork.md: has zero bytes')
   written('mixed/wide.md', Buffer.from(Uint32Array.from(lab('1'), (sign) => sign.charCodeAt(0)).buffer))
-  expect(() => read(join(folder, 'mixed'))).toThrow('wide.md: is UTF-32')
+  expect(() => read(join(folder, 'mixed'))).toThrow('wide.md: has zero bytes')
 })
 
 it('Windows-1252 has bullets, dashes and curly quotes where Latin-1 has control characters', () => {

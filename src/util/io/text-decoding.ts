@@ -1,15 +1,13 @@
 /**
- * Decodes all text files that users supply. Accepts UTF-8 and UTF-16, and for streams also gzip; anything else throws TextDecodingError.
- * Strips any byte-order mark and preserves line ends. Use `decodeText` for a whole file and `decodeStream` for a stream. For a byte range
- * of a large file, call `detectFormat` and `requireTextFormat` on the file's start, then use a `ChunkDecoder`.
+ * Decodes the text files that users supply: UTF-16 if a byte-order mark says so, and otherwise UTF-8. Strips the mark and preserves line
+ * ends. Use `decodeText` for a whole file, and `decodeStream` for a stream, which may also be gzip. For a byte range of a large file, call
+ * `encodingOf` on the file's start, then use a `ChunkDecoder`.
  */
 import { isUtf8 } from 'node:buffer'
 import { pipeline, Readable } from 'node:stream'
 import { createGunzip } from 'node:zlib'
-import { detectFormat, type FileFormat, HEAD_BYTES, type UnicodeEncoding } from './encoding-detection.ts'
-import { fromWindows1252, toWindows1252 } from './windows-1252.ts'
 
-export { detectFormat, type FileFormat, HEAD_BYTES, type UnicodeEncoding }
+export type UnicodeEncoding = 'utf-8' | 'utf-16le' | 'utf-16be'
 
 export type Encoding = UnicodeEncoding | 'windows-1252'
 
@@ -25,11 +23,19 @@ export interface DecodedText {
   readonly bom: boolean
 }
 
+/** How much of a file's start `encodingOf` looks at. */
+export const HEAD_BYTES = 4096
+
+/** Matches zeros at the start, or close together. Text may have a stray one, and a power cut can leave many at the end of a log. */
+const BINARY_ZEROS = /^\0|\0[^\0]?\0[^\0]/
+const UTF8_BOM = Buffer.from('\ufeff')
+const UTF16_BY_BOM: Readonly<Record<string, UnicodeEncoding>> = { fffe: 'utf-16le', feff: 'utf-16be' }
+
 export const SAVE_AS_UTF8 = 'save the file as UTF-8 (in most editors: Save as, Encoding), or convert it: iconv -f WINDOWS-1252 -t UTF-8'
 
 export class TextDecodingError extends Error {
   override readonly name = 'BadText'
-  readonly kind: 'encoding' | 'size' | Exclude<FileFormat['kind'], 'text'>
+  readonly kind: 'encoding' | 'size' | 'gzip' | 'binary'
   /** The line number, from 1; 0 if the error concerns the whole file. */
   readonly line: number
   readonly why: string
@@ -47,23 +53,36 @@ export class TextDecodingError extends Error {
   }
 }
 
-/** Returns the detected format if it is text. Throws TextDecodingError for any other format. */
-export function requireTextFormat(format: FileFormat): Extract<FileFormat, { kind: 'text' }> {
-  if (format.kind === 'text') return format
-  if (format.kind === 'gzip') throw new TextDecodingError('gzip', 0, 'is compressed: unpack it first (gunzip)')
-  if (format.kind === 'utf-32')
-    throw new TextDecodingError('utf-32', 0, 'is UTF-32: save the file as UTF-8, or convert it: iconv -f UTF-32 -t UTF-8')
-  throw new TextDecodingError('binary', 0, `is ${format.name ?? 'binary data'}, not plain text: unpack it, or save it as text in UTF-8`)
+export function isGzip(head: Uint8Array): boolean {
+  return head[0] === 0x1f && head[1] === 0x8b
+}
+
+/** Returns the encoding that a file's byte-order mark names, and UTF-8 without one. Throws TextDecodingError if the file is no text. */
+export function encodingOf(bytes: Uint8Array): UnicodeEncoding {
+  if (isGzip(bytes)) throw new TextDecodingError('gzip', 0, 'is compressed: unpack it first (gunzip)')
+  const head = Buffer.from(bytes.subarray(0, HEAD_BYTES))
+  const encoding = UTF16_BY_BOM[head.toString('hex', 0, 2)] ?? 'utf-8'
+  if (BINARY_ZEROS.test(new TextDecoder(encoding).decode(head, { stream: true }))) {
+    const causes = 'binary data, an archive, UTF-32, or UTF-16 without a byte-order mark'
+    throw new TextDecodingError('binary', 0, `has zero bytes, so it is ${causes}: unpack it, or save it as text in UTF-8`)
+  }
+  return encoding
 }
 
 /** Decodes a whole file, or throws TextDecodingError. Gzip is not accepted here, since these files are small and some are written back. */
 export function decodeText(bytes: Uint8Array, notUtf8: InvalidUtf8Policy): DecodedText {
-  const { encoding, bomBytes } = requireTextFormat(detectFormat(bytes))
-  const body = asBuffer(bytes).subarray(bomBytes)
-  const bom = bomBytes > 0
-  if (notUtf8 === 'windows-1252' && encoding === 'utf-8' && !isUtf8(body)) return { text: fromWindows1252(body), encoding: notUtf8, bom }
+  const encoding = encodingOf(bytes)
+  if (notUtf8 === 'windows-1252' && encoding === 'utf-8' && !isUtf8(bytes)) {
+    const bom = Buffer.from(bytes.subarray(0, UTF8_BOM.length)).equals(UTF8_BOM)
+    return { text: fromWindows1252(bytes.subarray(bom ? UTF8_BOM.length : 0)), encoding: notUtf8, bom }
+  }
   const decoder = new ChunkDecoder(encoding)
-  return { text: decoder.write(body) + decoder.end(), encoding, bom }
+  const text = decoder.write(bytes) + decoder.end()
+  return { text: withoutBom(text), encoding, bom: text.startsWith('\ufeff') }
+}
+
+export function withoutBom(text: string): string {
+  return text.startsWith('\ufeff') ? text.slice(1) : text
 }
 
 export function withBom({ text, bom }: DecodedText): string {
@@ -80,6 +99,17 @@ export function encodeText({ text, encoding, bom }: DecodedText): Buffer | null 
   return body === null ? null : Buffer.concat([Buffer.from(mark), body])
 }
 
+export function fromWindows1252(bytes: Uint8Array): string {
+  return new TextDecoder('windows-1252').decode(bytes)
+}
+
+/** Node has only a decoder for Windows-1252. Returns null if the encoding lacks a character of the text. */
+function toWindows1252(text: string): Buffer | null {
+  const characters = fromWindows1252(Uint8Array.from({ length: 256 }, (_, byte) => byte))
+  const bytes = Array.from(text, (character) => characters.indexOf(character))
+  return bytes.includes(-1) ? null : Buffer.from(bytes)
+}
+
 export interface StreamOptions {
   /** Set if the process that wrote the file may have been killed. A truncated last character then becomes U+FFFD instead of an error. */
   readonly mayBeTruncated?: boolean
@@ -90,13 +120,12 @@ export async function* decodeStream(source: AsyncIterable<Uint8Array | string>, 
   let chunks = withWholeHead(source)
   try {
     let head = (await chunks.next()).value ?? Buffer.alloc(0)
-    if (detectFormat(head).kind === 'gzip') {
+    if (isGzip(head)) {
       chunks = withWholeHead(gunzip(head, chunks))
       head = (await chunks.next()).value ?? Buffer.alloc(0)
     }
-    const { encoding, bomBytes } = requireTextFormat(detectFormat(head))
-    const decoder = new ChunkDecoder(encoding, options)
-    yield decoder.write(head.subarray(bomBytes))
+    const decoder = new ChunkDecoder(encodingOf(head), options)
+    yield withoutBom(decoder.write(head))
     for await (const chunk of chunks) yield decoder.write(chunk)
     yield decoder.end()
   } finally {
@@ -105,10 +134,10 @@ export async function* decodeStream(source: AsyncIterable<Uint8Array | string>, 
 }
 
 /** Yields the same bytes, with a first chunk of at least HEAD_BYTES unless the stream is shorter. */
-async function* withWholeHead(source: AsyncIterable<Uint8Array | string>): AsyncGenerator<Buffer, void> {
+async function* withWholeHead(source: AsyncIterable<Uint8Array | string>): AsyncGenerator<Uint8Array, void> {
   let head: Buffer | null = Buffer.alloc(0)
   for await (const piece of source) {
-    const chunk = typeof piece === 'string' ? Buffer.from(piece) : asBuffer(piece)
+    const chunk = typeof piece === 'string' ? Buffer.from(piece) : piece
     if (head === null) {
       yield chunk
       continue
@@ -121,7 +150,7 @@ async function* withWholeHead(source: AsyncIterable<Uint8Array | string>): Async
   if (head !== null) yield head
 }
 
-async function* gunzip(head: Buffer, rest: AsyncGenerator<Buffer, void>): AsyncGenerator<Buffer, void> {
+async function* gunzip(head: Uint8Array, rest: AsyncGenerator<Uint8Array, void>): AsyncGenerator<Uint8Array, void> {
   const packed = Readable.from(rest)
   packed.unshift(head)
   try {
@@ -134,56 +163,46 @@ async function* gunzip(head: Buffer, rest: AsyncGenerator<Buffer, void>): AsyncG
   }
 }
 
-/** Decodes chunks of a known encoding, even if one ends inside a character. Line numbers in errors count from the first chunk. */
+/**
+ * Decodes chunks of a known encoding, even if one ends inside a character, and keeps a byte-order mark. Line numbers in errors count from
+ * the first chunk.
+ */
 export class ChunkDecoder {
-  readonly #encoding: UnicodeEncoding
   readonly #mayBeTruncated: boolean
-  /** The start of a character whose other bytes are in the next chunk. */
-  #pending: Buffer = Buffer.alloc(0)
+  /** Throws for an invalid byte, but does not say where it is. */
+  readonly #strict: TextDecoder
+  /** Puts U+FFFD in the place of an invalid byte, which gives the line of the error. A valid file may have that character too. */
+  readonly #lenient: TextDecoder
   #line = 1
   #afterCr = false
 
   constructor(encoding: UnicodeEncoding, { mayBeTruncated = false }: StreamOptions = {}) {
-    this.#encoding = encoding
     this.#mayBeTruncated = mayBeTruncated
+    this.#strict = new TextDecoder(encoding, { fatal: true })
+    this.#lenient = new TextDecoder(encoding, { ignoreBOM: true })
   }
 
   write(chunk: Uint8Array): string {
-    const bytes = this.#pending.length === 0 ? asBuffer(chunk) : Buffer.concat([this.#pending, chunk])
-    const whole = bytes.length - (this.#encoding === 'utf-8' ? incompleteUtf8(bytes) : incompleteUtf16(bytes, this.#encoding))
-    // Copy the bytes, since the caller may reuse its buffer.
-    this.#pending = Buffer.from(bytes.subarray(whole))
-    const text = this.#encoding === 'utf-8' ? this.#utf8(bytes.subarray(0, whole)) : this.#utf16(bytes.subarray(0, whole))
+    const text = this.#lenient.decode(chunk, { stream: true })
+    try {
+      this.#strict.decode(chunk, { stream: true })
+    } catch {
+      throw this.#invalidAfter(text.slice(0, text.indexOf('\ufffd')))
+    }
     this.#countLines(text)
     return text
   }
 
   end(): string {
-    if (this.#pending.length === 0) return ''
-    if (this.#mayBeTruncated) return '\ufffd'
-    throw this.#invalidAfter('')
-  }
-
-  #utf8(bytes: Buffer): string {
-    const text = bytes.toString('utf8')
-    if (isUtf8(bytes)) return text
-    // Find the first invalid byte: decoding replaced it, so the re-encoded text first differs from the input there.
-    const reencoded = Buffer.from(text)
-    const valid = bytes.findIndex((byte, at) => byte !== reencoded[at])
-    throw this.#invalidAfter(bytes.toString('utf8', 0, valid === -1 ? bytes.length : valid))
-  }
-
-  #utf16(bytes: Buffer): string {
-    const text = (this.#encoding === 'utf-16le' ? bytes : Buffer.from(bytes).swap16()).toString('utf16le')
-    const unpaired = text.search(/\p{Surrogate}/u)
-    if (unpaired === -1) return text
-    throw this.#invalidAfter(text.slice(0, unpaired))
+    const truncated = this.#lenient.decode()
+    if (truncated !== '' && !this.#mayBeTruncated) throw this.#invalidAfter('')
+    return truncated
   }
 
   #invalidAfter(valid: string): TextDecodingError {
     this.#countLines(valid)
     const why =
-      this.#encoding === 'utf-8'
+      this.#strict.encoding === 'utf-8'
         ? `not UTF-8, so its characters cannot be read reliably: ${SAVE_AS_UTF8}`
         : 'not valid UTF-16: save the file as UTF-8'
     return new TextDecodingError('encoding', this.#line, why)
@@ -198,26 +217,4 @@ export class ChunkDecoder {
     }
     this.#afterCr = text.endsWith('\r')
   }
-}
-
-function incompleteUtf8(bytes: Buffer): number {
-  for (let back = 1; back <= Math.min(3, bytes.length); back++) {
-    const byte = bytes[bytes.length - back] ?? 0
-    if (byte < 0x80) return 0
-    if (byte < 0xc0) continue
-    const needed = byte >= 0xf0 ? 4 : byte >= 0xe0 ? 3 : 2
-    return needed > back ? back : 0
-  }
-  return 0
-}
-
-/** Returns how many bytes at the end belong to an incomplete UTF-16 character: a leftover odd byte, a high surrogate, or both. */
-function incompleteUtf16(bytes: Buffer, encoding: UnicodeEncoding): number {
-  const odd = bytes.length % 2
-  const highByte = bytes[bytes.length - odd - (encoding === 'utf-16le' ? 1 : 2)] ?? 0
-  return odd + ((highByte & 0xfc) === 0xd8 ? 2 : 0)
-}
-
-function asBuffer(bytes: Uint8Array): Buffer {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
 }

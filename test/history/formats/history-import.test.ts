@@ -34,7 +34,6 @@ describe('notations', () => {
     ['JSON Lines as Windows saves them', lines(REGISTER).replaceAll('\n', '\r\n'), [1, 2, 3, 4, 5, 6]],
     ['JSON Lines with a byte-order mark', `\ufeff${lines(REGISTER)}`, [1, 2, 3, 4, 5, 6]],
     ['UTF-16 with a mark', Buffer.from(`\ufeff${lines(REGISTER)}`, 'utf16le'), [1, 2, 3, 4, 5, 6]],
-    ['UTF-16 without one', Buffer.from(lines(REGISTER), 'utf16le'), [1, 2, 3, 4, 5, 6]],
     ['UTF-16, the other way round', Buffer.from(`\ufeff${lines(REGISTER)}`, 'utf16le').swap16(), [1, 2, 3, 4, 5, 6]],
     ['gzip', gzipSync(lines(REGISTER)), [1, 2, 3, 4, 5, 6]],
     ['a JSON list', JSON.stringify(REGISTER), [1, 1, 1, 1, 1, 1]],
@@ -56,6 +55,7 @@ describe('notations', () => {
 
   test.each<[string, string | Buffer, string]>([
     ['Latin-1', Buffer.from(lines(REGISTER), 'latin1'), 'h:4: not UTF-8, so its characters cannot be read reliably'],
+    ['UTF-16 without a mark', Buffer.from(lines(REGISTER), 'utf16le'), 'h: has zero bytes'],
     ['half a gzip file', gzipSync(lines(REGISTER)).subarray(0, 50), 'h: is a damaged or incomplete gzip file'],
     ['no history at all', 'time;client;value\n1;2;3\n', 'h:1: not JSON, not EDN, and not a Jepsen log line: time;client;value'],
     ['a broken line', `${lines(REGISTER)}{"process":1,\n${lines(REGISTER)}`, 'h:7: not JSON'],

@@ -9,8 +9,6 @@ const utf32 = (text: string): Buffer => Buffer.from(Uint32Array.from(text, (sign
 const ENCODINGS: readonly [string, (text: string) => Buffer][] = [
   ['UTF-8', (text) => Buffer.from(text)],
   ['UTF-8 with a mark', (text) => Buffer.from(`\ufeff${text}`)],
-  ['UTF-16LE', le],
-  ['UTF-16BE', (text) => le(text).swap16()],
   ['UTF-16LE with a mark', (text) => le(`\ufeff${text}`)],
   ['UTF-16BE with a mark', (text) => le(`\ufeff${text}`).swap16()],
 ]
@@ -26,7 +24,7 @@ async function streamed(bytes: Buffer, size = 1 << 16, options: StreamOptions = 
 }
 
 describe.each(ENCODINGS)('%s', (_, encode) => {
-  it.each(['', 'a', 'Tromsø café\r\n', 'Привет, мир\nкак дела\n', '東京 大阪 京都\n一二三四五六七八九十\n', 'ok 😀😀\n'])(
+  it.each(['', 'a', 'Tromsø café\r\n', 'Привет, мир\nкак дела\n', '東京 大阪 京都\n一二三四五六七八九十\n', 'ok 😀😀\n', 'a\ufffdb'])(
     'reads %j',
     async (text) => {
       const decoded = decodeText(encode(text), 'refuse')
@@ -52,12 +50,14 @@ describe('non-text input', () => {
     ['Latin-1 far down', Buffer.from(`${'line\r\n'.repeat(2000)}\xf8 \n`, 'latin1'), 'line 2001: not UTF-8'],
     ['an unpaired surrogate', le('\ufeffa\nb\ud800c\n'), 'line 2: not valid UTF-16'],
     ['half a UTF-16 character', le('\ufeffa\nbc').subarray(0, -1), 'line 2: not valid UTF-16'],
-    ['UTF-32LE with a mark', utf32('\ufeffabc'), 'is UTF-32'],
-    ['UTF-32LE', utf32('abc 😀\n'), 'is UTF-32'],
-    ['UTF-32BE', utf32('abc 😀\n').swap32(), 'is UTF-32'],
-    ['a zip archive', Buffer.from('PK\x03\x04\x14\0'), 'is a zip archive'],
-    ['a picture', Buffer.from('\x89PNG\r\n\x1a\n\0\0\0\rIHDR\0\0\0\x01\0\0\0\x01\x08\x06\0\0\0', 'latin1'), 'is binary data'],
-    ['zeros', Buffer.alloc(100), 'is binary data'],
+    ['UTF-16LE without a mark', le('abc\n'), 'has zero bytes'],
+    ['UTF-16BE without a mark', le('abc\n').swap16(), 'has zero bytes'],
+    ['UTF-32LE with a mark', utf32('\ufeffabc'), 'has zero bytes'],
+    ['UTF-32LE', utf32('abc 😀\n'), 'has zero bytes'],
+    ['UTF-32BE', utf32('abc 😀\n').swap32(), 'has zero bytes'],
+    ['a zip archive', Buffer.from('PK\x03\x04\x14\0\0\0\b'), 'has zero bytes'],
+    ['a picture', Buffer.from('\x89PNG\r\n\x1a\n\0\0\0\rIHDR\0\0\0\x01\0\0\0\x01\x08\x06\0\0\0', 'latin1'), 'has zero bytes'],
+    ['zeros', Buffer.alloc(100), 'has zero bytes'],
   ])('%s is refused', async (_, bytes, why) => {
     expect(() => decodeText(bytes, 'refuse')).toThrow(why)
     await expect(streamed(bytes, 5)).rejects.toThrow(why)

@@ -61,8 +61,8 @@ test.each<[string, Buffer, string]>([
   ['a zero in a later task', Buffer.concat([many, Buffer.from('oak\n', 'utf16le')]), 'text.txt:3001: has a zero byte'],
   ['truncated UTF-16', utf16('oak\nelm').subarray(0, -1), 'text.txt:2: not valid UTF-16'],
   ['truncated gzip', gzipSync(many).subarray(0, -9), 'text.txt: is a damaged or incomplete gzip file'],
-  ['a zip archive', Buffer.from('PK\x03\x04oak'), 'text.txt: is a zip archive'],
-  ['binary data', Buffer.from([0, 1, 2, 3, 0, 0, 4]), 'text.txt: is binary data'],
+  ['a zip archive', Buffer.from('PK\x03\x04\x14\0\0\0oak'), 'text.txt: has zero bytes'],
+  ['binary data', Buffer.from([0, 1, 2, 3, 0, 0, 4]), 'text.txt: has zero bytes'],
 ])('%s is refused with the name of the file', async (_, bytes, message) => {
   await expect(linesOf(bytes, 4_000)).rejects.toThrow(message)
 })

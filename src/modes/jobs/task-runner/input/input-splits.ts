@@ -2,7 +2,7 @@
 import { accessSync, constants, fstatSync, readSync } from 'node:fs'
 import { basename, dirname } from 'node:path'
 import { systemReasonOf } from '../../../../util/io/environment-errors.ts'
-import { detectFormat, HEAD_BYTES, requireTextFormat } from '../../../../util/io/text-decoding.ts'
+import { encodingOf, HEAD_BYTES, isGzip } from '../../../../util/io/text-decoding.ts'
 import { withPathInErrors } from '../../../../util/io/user-script-files.ts'
 import { withOpenFile } from '../../../../util/io/with-open-file.ts'
 import { type JobConfig, MAX_MAPS } from '../../mapreduce/messages.ts'
@@ -56,9 +56,9 @@ function checkOutput(out: string | null): void {
 /** Returns an input range that covers the whole file. Throws BadText if the first bytes are neither text nor gzip. */
 function wholeRange(path: string): InputRange {
   return withOpenFile(path, 'r', (file) => {
-    const head = Buffer.allocUnsafe(HEAD_BYTES)
-    const format = detectFormat(head.subarray(0, readSync(file, head)))
-    return [path, 0, fstatSync(file).size, format.kind === 'gzip' ? 'gzip' : requireTextFormat(format).encoding]
+    const buffer = Buffer.allocUnsafe(HEAD_BYTES)
+    const head = buffer.subarray(0, readSync(file, buffer))
+    return [path, 0, fstatSync(file).size, isGzip(head) ? 'gzip' : encodingOf(head)]
   })
 }
 

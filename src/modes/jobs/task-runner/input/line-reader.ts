@@ -1,6 +1,6 @@
 /** Reads the lines of a job's input files. LF, CRLF and CR each end a line, as in Hadoop. */
 import { closeSync, createReadStream, openSync, readSync } from 'node:fs'
-import { ChunkDecoder, decodeStream, TextDecodingError, type UnicodeEncoding } from '../../../../util/io/text-decoding.ts'
+import { ChunkDecoder, decodeStream, TextDecodingError, type UnicodeEncoding, withoutBom } from '../../../../util/io/text-decoding.ts'
 import { displayPath, toReadError } from '../../../../util/io/user-script-files.ts'
 
 /** A byte range [from, to) of whole lines in a file. A gzip file cannot be split, so its range is the whole file. */
@@ -82,13 +82,9 @@ async function* splitLines(texts: AsyncIterable<string>): AsyncGenerator<readonl
     if (lines[0].length > MAX_LINE_CHARACTERS) throw new TextDecodingError('encoding', count + 1, `is ${TOO_LONG}`)
     partialLine = lines.pop() ?? ''
     count += lines.length
+    // Files that were joined with `cat` have a byte-order mark on later lines too.
     yield lines.map(withoutBom)
   }
   const last = withoutBom(partialLine)
   if (last !== '') yield [last]
-}
-
-/** Strips a line's byte-order mark. Files that were joined with `cat` have one on later lines too. */
-function withoutBom(line: string): string {
-  return line.startsWith('\ufeff') ? line.slice(1) : line
 }
