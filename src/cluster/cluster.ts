@@ -1,13 +1,13 @@
 /** The supervisor: spawns the node processes of one cluster and injects process, clock and disk faults. */
 
 import { setImmediate as nextTurn } from 'node:timers/promises'
+import { Mutex, Semaphore } from 'async-mutex'
 import { isNode } from '../protocol/endpoint-ids.ts'
 import { helperKindOf } from '../protocol/helper-process-kinds.ts'
 import type { Control, EndpointId } from '../protocol/machine.ts'
 import { type Random, seededRandom } from '../protocol/random.ts'
 import type { ClockFault, DiskFault } from '../runtime/process/ipc-messages.ts'
 import { NodeDidNotStart, systemReasonOf } from '../util/io/environment-errors.ts'
-import { Semaphore } from '../util/io/semaphore.ts'
 import { settleAll } from '../util/settle-all.ts'
 import type { ClusterEvent, ClusterOptions, StartReport } from './cluster-types.ts'
 import { type DataFolder, FileFaultRefused, syncFiles } from './data-files.ts'
@@ -37,7 +37,7 @@ export class Cluster extends ReadOnlyCluster {
   /** Null if the nodes are other people's programs, whose priority is never changed. */
   readonly #priorities: NodePriorities | null
   /** A spawn blocks this thread, so spawn one process per event-loop turn and let other work run in between. */
-  readonly #spawnLimit = new Semaphore(1)
+  readonly #spawnLimit = new Mutex()
   readonly #startLimit = new Semaphore(MAX_CONCURRENT_STARTS)
   #diskFaultCount = 0
   #closing: Promise<void> | null = null
@@ -298,7 +298,10 @@ export class Cluster extends ReadOnlyCluster {
     const onBound = (): void => {
       boundMs = since()
     }
-    const launches = members.map(async (member) => ({ member, life: await this.#startLimit.run(() => this.#launch(member, onBound)) }))
+    const launches = members.map(async (member) => ({
+      member,
+      life: await this.#startLimit.runExclusive(() => this.#launch(member, onBound)),
+    }))
     const started = this.#options.before === undefined ? launches : await withoutHalted(launches)
     // Wait for every launch even if one fails, so that `close` finds all processes.
     await settleAll<unknown>([prepared, ...started])
@@ -332,7 +335,7 @@ export class Cluster extends ReadOnlyCluster {
    * EnvironmentFailure on a system error, and with NodeDidNotStart if the node fails.
    */
   async #launch(member: Member, onStarted: () => void = () => {}): Promise<NodeHandle> {
-    await this.#spawnLimit.run(nextTurn)
+    await this.#spawnLimit.runExclusive(nextTurn)
     if (this.#closing !== null) throw new NodeDidNotStart(member.id, 'the cluster is closing')
     if (member.hasFiles && member.dataDir !== null && this.#launcher.detectLostDisk?.(member.dataDir) === true) member.lostDisk = true
     member.incarnation++
@@ -360,7 +363,7 @@ export class Cluster extends ReadOnlyCluster {
 
   async #startMember(member: Member): Promise<void> {
     try {
-      await this.#release(member, await this.#startLimit.run(() => this.#launch(member)))
+      await this.#release(member, await this.#startLimit.runExclusive(() => this.#launch(member)))
     } catch (error) {
       // Our own nodes name the damage themselves.
       if (!(error instanceof NodeDidNotStart) || error.damaged || member.fileDamage === null) throw error
@@ -399,7 +402,7 @@ export class Cluster extends ReadOnlyCluster {
 
   /** Runs `work` after the member's earlier commands. Rejects if the member was retired in the meantime. */
   #withMemberLock<T>(member: Member, work: () => Promise<T>): Promise<T> {
-    return member.lock.run(async () => {
+    return member.lock.runExclusive(async () => {
       if (!this.roster.has(member)) throw new RangeError(`${member.id} was removed from the cluster before the command could run`)
       return work()
     })

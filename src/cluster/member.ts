@@ -2,13 +2,13 @@
 
 import { existsSync, mkdirSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { Mutex } from 'async-mutex'
 import { isNode } from '../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../protocol/machine.ts'
 import type { NodeView } from '../protocol/mode.ts'
 import { type ClockFault, type DiskFault, NO_CLOCK_FAULT, NO_DISK_FAULT } from '../runtime/process/ipc-messages.ts'
 import { messageOf } from '../util/error-message.ts'
 import { EnvironmentFailure } from '../util/io/environment-errors.ts'
-import { Semaphore } from '../util/io/semaphore.ts'
 import type { FileFault } from './file-faults.ts'
 import type { FolderSnapshot } from './folder-snapshot.ts'
 import { type IncarnationRecord, saveIncarnationRecord } from './incarnation-record.ts'
@@ -53,7 +53,7 @@ export class Member {
   /** How the member's last process exited; null if the lab killed it. */
   lastExit: NodeExit | null = null
   /** Serializes commands that change the process, so that a concurrent restart and kill cannot leave two processes. */
-  readonly lock = new Semaphore(1)
+  readonly lock = new Mutex()
   /** The latest status from this or an earlier incarnation. */
   #lastStatus: unknown = null
   /** The process whose last status must be ignored, because a wipe or power failure has since changed the disk. */

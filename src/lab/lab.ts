@@ -1,5 +1,6 @@
 /** A `Lab` executes commands against one running cluster. The prompt, piped input, lab files and TypeScript tests all use it. */
 
+import { Mutex } from 'async-mutex'
 import { checkCatalog } from '../checkers/catalog.ts'
 import type { Verdict } from '../checkers/checker.ts'
 import { typeOfNodeEvent } from '../events/node-event-type.ts'
@@ -28,7 +29,7 @@ import { CleanupStack } from '../util/cleanup-stack.ts'
 import { messageOf } from '../util/error-message.ts'
 import { commandHintForAnyFolder } from '../util/io/command-hint.ts'
 import { LinkedAbortSignal } from '../util/io/linked-abort-signal.ts'
-import { Semaphore } from '../util/io/semaphore.ts'
+import { runWhenUnlocked } from '../util/io/mutexes.ts'
 import { UsageError } from '../util/usage-error.ts'
 import type { DashboardEndpoint } from './attach/dashboard-socket.ts'
 import { withFinalDrain } from './checks/final-drain.ts'
@@ -94,7 +95,7 @@ export class Lab implements LabPort {
   /** The run whose events are forwarded to the listeners; null during a reset. */
   #subscribedRun: Run | null = null
   #closing: Promise<void> | null = null
-  readonly #resets = new Semaphore()
+  readonly #resets = new Mutex()
   /** The empty scene that is shown during a reset. */
   #placeholderScene: Scene | null = null
 
@@ -114,7 +115,7 @@ export class Lab implements LabPort {
 
   static async open(options: RunOptions, startedAt?: bigint, signal?: AbortSignal): Promise<Lab> {
     const lab = new Lab(await Run.open(options, startedAt, signal))
-    if (options.resumeFrom !== undefined) void lab.#resets.run(() => lab.run.resume())
+    if (options.resumeFrom !== undefined) void lab.#resets.runExclusive(() => lab.run.resume())
     if (options.attach !== false) lab.#dashboard = await labComputer().openDashboard(lab)
     return lab
   }
@@ -206,7 +207,7 @@ export class Lab implements LabPort {
   async #afterResets(work: () => Promise<Answer>, { signal, author = 'person' }: ExecuteOptions): Promise<Answer> {
     if (author !== 'person') return work()
     return (
-      (await this.#resets.runWhenIdle(work, signal)) ?? {
+      (await runWhenUnlocked(this.#resets, work, signal)) ?? {
         ...refused('the command was cancelled while it waited for the new cluster to start'),
         ms: 0,
       }
@@ -414,12 +415,12 @@ export class Lab implements LabPort {
 
   /** Resolves when commands may start. A resumed run first reads the data that the earlier run left. */
   ready(): Promise<void> {
-    return this.#resets.drained()
+    return this.#resets.waitForUnlock()
   }
 
   /** Whether the cluster is being replaced, in which case no check can run. */
   get resetting(): boolean {
-    return this.#resets.busy
+    return this.#resets.isLocked()
   }
 
   /**
@@ -427,7 +428,7 @@ export class Lab implements LabPort {
    * numeric variables and `always` rules are kept. `line` is that of the command. If the new cluster fails to start, the lab closes.
    */
   reset(options: () => RunOptions | Promise<RunOptions>, names: 'kept' | 'forgotten' = 'kept', line?: number): Promise<void> {
-    return this.#resets.run(async () => this.#reset(await options(), names, line))
+    return this.#resets.runExclusive(async () => this.#reset(await options(), names, line))
   }
 
   async #reset(options: RunOptions, names: 'kept' | 'forgotten', line: number | undefined): Promise<void> {
@@ -484,7 +485,7 @@ export class Lab implements LabPort {
   }
 
   async #close(): Promise<void> {
-    await this.#resets.drained()
+    await this.#resets.waitForUnlock()
     // If a reset failed, the old run has already ended and written its result.
     const ended = this.#run.ending.aborted
     await this.#run.endSlowMotion()

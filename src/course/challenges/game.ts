@@ -1,5 +1,6 @@
 /** Answers a student's lines in a challenge: moves, looks, `hint`, `solution`, `moves`, `undo`, `reset`, and `set NAME=VALUE` for a repair. */
 
+import { Mutex } from 'async-mutex'
 import { type CommandOutcome, fail, ok, refused, report, unknown } from '../../lab/run/command-outcome.ts'
 import type { Answer } from '../../language/answer-types.ts'
 import { findRepair, isFree, lineOf, repairNameOf, whyNotMove } from '../../language/challenge/challenge-rules.ts'
@@ -8,7 +9,6 @@ import { parseLine } from '../../language/parser/command-parser.ts'
 import { Attempt, type ChallengeLab } from '../../runner/challenge/attempt.ts'
 import { describeTest, testRepair } from '../../runner/challenge/repair.ts'
 import type { Move } from '../../runner/challenge/result-types.ts'
-import { Semaphore } from '../../util/io/semaphore.ts'
 import { withoutUndoHint } from '../lessons/player/step-display.ts'
 import { parseGameLine } from './game-lines.ts'
 import { type GameState, isAssignment, newGame, roundOf } from './game-state.ts'
@@ -18,7 +18,7 @@ export class Game {
   state: GameState
   readonly #on: ChallengeLab
   readonly #onChange: (state: GameState) => void
-  readonly #turns = new Semaphore()
+  readonly #turns = new Mutex()
   #pendingLines = 0
   #attempt: Attempt | null = null
 
@@ -42,7 +42,7 @@ export class Game {
     this.#pendingLines++
     if (this.state.activity === 'waiting') this.#update({ activity: 'answering' })
     try {
-      return await this.#turns.run(work)
+      return await this.#turns.runExclusive(work)
     } finally {
       if (--this.#pendingLines === 0) this.#update({ activity: 'waiting' })
     }

@@ -1,6 +1,7 @@
 /** The part of `switchover` that all systems share: it checks the request, chooses the new leader, and waits until that one reports. */
+
+import { Mutex } from 'async-mutex'
 import type { EndpointId, Operation } from '../../protocol/machine.ts'
-import { Semaphore } from '../../util/io/semaphore.ts'
 import type { MemberStatus, Outcome, ServerHost } from './types.ts'
 
 const REPORT_TIMEOUT_MS = 10_000
@@ -15,8 +16,8 @@ export interface SwitchoverSteps {
 }
 
 /** Returns the entry for `ServerSystem.commands`. `lock` keeps the command apart from the system's other operator commands. */
-export function switchover(host: ServerHost, steps: SwitchoverSteps, lock = new Semaphore(1)): (operation: Operation) => Promise<Outcome> {
-  return ({ key }) => lock.run(() => run(host, steps, key === '' ? null : key))
+export function switchover(host: ServerHost, steps: SwitchoverSteps, lock = new Mutex()): (operation: Operation) => Promise<Outcome> {
+  return ({ key }) => lock.runExclusive(() => run(host, steps, key === '' ? null : key))
 }
 
 export function refuse(why: string): Outcome {

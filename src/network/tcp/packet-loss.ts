@@ -4,9 +4,9 @@
  */
 import { type AddressInfo, type Server, Socket } from 'node:net'
 import { setTimeout as pause } from 'node:timers/promises'
+import { Mutex } from 'async-mutex'
 import type { EndpointId } from '../../protocol/machine.ts'
 import { messageOf } from '../../util/error-message.ts'
-import { Semaphore } from '../../util/io/semaphore.ts'
 import type { LinkUpdate } from '../types.ts'
 import { type FilterChange, setFilters, testFilters } from './packet-filter.ts'
 import { connectionKey, formatAddress, type Retransmission, readRetransmissions } from './socket-table.ts'
@@ -36,7 +36,7 @@ export class PacketLoss {
   /** Keyed `from>to`. */
   readonly #cuts = new Set<string>()
   readonly #dropping = new WeakSet<Socket | Server>()
-  readonly #changes = new Semaphore(1)
+  readonly #changes = new Mutex()
   #nextUpdate: Promise<void> | null = null
   #selfTest: Promise<void> | null = null
   #timer: NodeJS.Timeout | undefined
@@ -98,13 +98,13 @@ export class PacketLoss {
 
   /** Resolves when every path drops or passes packets as the rules say. Calls that wait together share one child process. */
   update(): Promise<void> {
-    this.#nextUpdate ??= Promise.resolve().then(() => this.#changes.run(() => this.#update()))
+    this.#nextUpdate ??= Promise.resolve().then(() => this.#changes.runExclusive(() => this.#update()))
     return this.#nextUpdate
   }
 
   /** Opens or closes a listener while no child holds a copy of it. The copy would keep accepting, and keep the address in use. */
   async changeListener(change: () => Promise<void>): Promise<void> {
-    await this.#changes.run(change)
+    await this.#changes.runExclusive(change)
     await this.update()
   }
 

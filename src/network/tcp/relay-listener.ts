@@ -1,8 +1,8 @@
 /** One address and port on which the TCP relay accepts connections for a member. */
 import { createServer, type Server, type Socket } from 'node:net'
+import { Mutex } from 'async-mutex'
 import type { EndpointId } from '../../protocol/machine.ts'
 import { EnvironmentFailure, systemReasonOf } from '../../util/io/environment-errors.ts'
-import { Semaphore } from '../../util/io/semaphore.ts'
 import { listen } from './listen.ts'
 import { formatAddress, type SocketAddress } from './socket-table.ts'
 
@@ -13,7 +13,7 @@ export class RelayListener {
   /** The member that is called, or a role such as `writer`. */
   readonly to: EndpointId
   readonly #server: Server
-  readonly #changes = new Semaphore(1)
+  readonly #changes = new Mutex()
 
   constructor(address: SocketAddress, from: EndpointId | null, to: EndpointId, onAccept: (socket: Socket) => void, onError: () => void) {
     this.address = address
@@ -28,7 +28,7 @@ export class RelayListener {
 
   /** Starts or stops listening, after all earlier changes. While it is stopped, callers are refused; accepted connections go on. */
   setOpen(isOpen: boolean): Promise<void> {
-    return this.#changes.run(async () => {
+    return this.#changes.runExclusive(async () => {
       if (isOpen === this.#server.listening) return
       if (!isOpen) return void this.#server.close()
       await listen(this.#server, this.address).catch((error: NodeJS.ErrnoException) => {

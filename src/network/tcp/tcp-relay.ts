@@ -6,8 +6,8 @@
  */
 
 import type { Socket } from 'node:net'
+import { Mutex } from 'async-mutex'
 import type { EndpointId } from '../../protocol/machine.ts'
-import { Semaphore } from '../../util/io/semaphore.ts'
 import type { DelaySample } from '../delay-sampler.ts'
 import { touchCountsOf } from '../link-statistics.ts'
 import {
@@ -97,7 +97,7 @@ export class TcpRelay implements Network {
   readonly #connections = new Set<RelayedConnection>()
   readonly #unidentified = new Set<Socket>()
   /** Keeps overlapping calls of `apply` in order. */
-  readonly #lossChanges = new Semaphore(1)
+  readonly #lossChanges = new Mutex()
   readonly #trace = new SegmentTrace()
   /** The members for which a held unknown caller was reported, during the current fault. */
   readonly #warnedAbout = new Set<EndpointId>()
@@ -283,7 +283,7 @@ export class TcpRelay implements Network {
     this.#touched = touchCountsOf(this.#knownLinks())
     this.packetLoss.setRules(updates)
     // Packets are dropped before the queues stop. A request that was acknowledged in between would never reach its user timeout.
-    if (this.packetLoss.hasCallers) await this.#lossChanges.run(() => this.#updatePacketLoss())
+    if (this.packetLoss.hasCallers) await this.#lossChanges.runExclusive(() => this.#updatePacketLoss())
     const nowMs = this.#options.nowMs()
     for (const { from, to, rules } of updates) this.#link(from, to).setRules(rules, nowMs)
     this.#updateUnknownLinks()

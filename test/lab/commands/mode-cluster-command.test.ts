@@ -7,7 +7,7 @@ import { parseLab } from '../../../src/language/lab-file/lab-file-parser.ts'
 import { sharded } from '../../../src/modes/sharded/mode.ts'
 import { nodeIds } from '../../../src/protocol/endpoint-ids.ts'
 import { findModeCommand } from '../../../src/protocol/mode-commands.ts'
-import { KeyedMutex } from '../../../src/util/io/semaphore.ts'
+import { KeyedMutex } from '../../../src/util/io/mutexes.ts'
 
 /** The cluster has no processes and no clients, so a command that gets past its guards throws. */
 function order(nodes: number, word: string, ...about: string[]): Promise<unknown> {

@@ -6,8 +6,8 @@ import type { Run } from '../../../src/lab/run/run.ts'
 import { UndoStack } from '../../../src/lab/run/undo-stack.ts'
 import { NetworkPlan } from '../../../src/network/fault-plan.ts'
 import type { LeaveProgress, NodeView } from '../../../src/protocol/mode.ts'
+import { KeyedMutex } from '../../../src/util/io/mutexes.ts'
 import { RunClock } from '../../../src/util/io/run-clock.ts'
-import { KeyedMutex } from '../../../src/util/io/semaphore.ts'
 
 interface Stand {
   readonly leaving: LeaveTracker

@@ -1,8 +1,9 @@
 /** Describes PostgreSQL with streaming replication to the server driver. */
+
+import { Mutex } from 'async-mutex'
 import { isolationOf, parsePostgresOptions } from '../../../modes/postgres/settings.ts'
 import { TRANSACTIONS_QUERY } from '../../../modes/postgres/transactions-view.ts'
 import type { EndpointId, Operation } from '../../../protocol/machine.ts'
-import { Semaphore } from '../../../util/io/semaphore.ts'
 import { switchover } from '../switchover.ts'
 import type { ClientContext, MemberStatus, Outcome, ServerHost, ServerSystem, Session } from '../types.ts'
 import { acceptsConnections } from '../waiting.ts'
@@ -34,7 +35,7 @@ export function createPostgresSystem(host: ServerHost): ServerSystem {
   const sessions = new ClientSessions(host.password)
   const operator = new Operator(host, admin, folders, sessions)
   // The operator's tasks run one after the other, since several clients can give commands at once.
-  const operatorLock = new Semaphore(1)
+  const operatorLock = new Mutex()
   const latestTransactions = new Map<EndpointId, ClientTransaction>()
   let transactionCount = 0
   let hasSchema = false
@@ -137,12 +138,12 @@ export function createPostgresSystem(host: ServerHost): ServerSystem {
     inspect: async (id, about) => (about === TRANSACTIONS_QUERY.about ? readOpenTransactions(admin, id, latestTransactions) : null),
     readOperations: READ_OPERATIONS,
     commands: {
-      promote: ({ key }) => operatorLock.run(() => operator.promote(key === '' ? null : key)),
+      promote: ({ key }) => operatorLock.runExclusive(() => operator.promote(key === '' ? null : key)),
       switchover: switchover(host, { status, handOver: (_from, to) => operator.switchOver(to) }, operatorLock),
-      rejoin: ({ key }) => operatorLock.run(() => operator.rejoin(key)),
+      rejoin: ({ key }) => operatorLock.runExclusive(() => operator.rejoin(key)),
     },
-    repair: () => operatorLock.run(() => operator.repair()),
-    set: () => operatorLock.run(() => operator.reconfigure()),
+    repair: () => operatorLock.runExclusive(() => operator.repair()),
+    set: () => operatorLock.runExclusive(() => operator.reconfigure()),
     close: () => admin.close(),
   }
 }

@@ -2,13 +2,14 @@
  * Samples the invariants shown during a run: those that the mode defines, the history checks so far, that no node crashed without a fault,
  * and that health is as predicted.
  */
+
+import { Mutex } from 'async-mutex'
 import type { SampleEvent } from '../../../events/event-types.ts'
 import type { LabEvent } from '../../../language/answer-types.ts'
 import type { InvariantRow, InvariantWatch } from '../../../protocol/display-types.ts'
 import { LiveInvariant } from '../../../protocol/live-invariant.ts'
 import type { EndpointId, MachineEvent } from '../../../protocol/machine.ts'
 import type { ClusterInspector, Mode, NodeView, Settings } from '../../../protocol/mode.ts'
-import { Semaphore } from '../../../util/io/semaphore.ts'
 import { ChangeDetector } from './change-detector.ts'
 import type { IncrementalChecker } from './incremental-checker.ts'
 
@@ -28,7 +29,7 @@ export class InvariantSampler {
   readonly #verdicts: readonly IncrementalChecker[]
   readonly #noCrashRule = new LiveInvariant('no server crashes on its own', '')
   readonly #healthRule = new LiveInvariant('works as well as the faults allow', '')
-  readonly #polls = new Semaphore(1)
+  readonly #polls = new Mutex()
   readonly #changes = new ChangeDetector()
   #lastStatuses = ''
   #lastSampleMs = Number.NEGATIVE_INFINITY
@@ -59,7 +60,7 @@ export class InvariantSampler {
 
   /** Polls run one after another, so that a slow sample cannot overwrite the result of a later check. */
   poll(cluster: ClusterInspector, purpose: 'sample' | 'check' = 'sample'): Promise<void> {
-    return this.#polls.run(async () => this.#watch?.poll?.(cluster, purpose))
+    return this.#polls.runExclusive(async () => this.#watch?.poll?.(cluster, purpose))
   }
 
   /** Returns a sample if an invariant's status changed, or if its detail text is due for a refresh; otherwise null. */
