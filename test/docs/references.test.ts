@@ -1,14 +1,16 @@
-/** Tests that the generated reference pages are current. `npm run docs` runs this file with --update, which rewrites them. */
+/** Tests that the generated pages are current. `npm run docs` runs this file with --update, which rewrites them. */
 import { readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { expect, test } from 'vitest'
 import { modes } from '../../src/modes/core-modes.ts'
 import { loadMode } from '../../src/modes/load-mode.ts'
 import { MODE_NAMES } from '../../src/modes/mode-table.ts'
+import { readLessonIndex } from '../../src/runner/lesson-index.ts'
 import { bugsReference } from './bugs-reference.ts'
 import { cliReference } from './cli-reference.ts'
 import { commandsReference } from './commands-reference.ts'
 import { settingsReference } from './settings-reference.ts'
+import { syllabus } from './syllabus.ts'
 
 const MARKER = '<!-- `npm run docs` generates the rest of this page. -->'
 
@@ -20,12 +22,13 @@ const paperModes = await load(['nfs', 'memcache', 'bayou', 'borg', 'gfs', 'chord
 const service = { ...(await loadMode(resolve('test/docs/service.yaml'))), name: 'a service file' }
 
 test.each([
-  ['bugs', bugsReference([...modes.values()])],
-  ['cli', cliReference(raft)],
-  ['commands', commandsReference([raft, ...others], paperModes, service)],
-  ['settings', settingsReference(raft, others, paperModes)],
-])('docs/reference/%s.md is current; if not, run npm run docs', async (name, generated) => {
-  const path = resolve(`docs/reference/${name}.md`)
+  ['reference/bugs', bugsReference([...modes.values()])],
+  ['reference/cli', cliReference(raft)],
+  ['reference/commands', commandsReference([raft, ...others], paperModes, service)],
+  ['reference/settings', settingsReference(raft, others, paperModes)],
+  ['teaching/syllabus', syllabus(readLessonIndex())],
+])('docs/%s.md is current; if not, run npm run docs', async (name, generated) => {
+  const path = resolve(`docs/${name}.md`)
   const [introduction] = readFileSync(path, 'utf8').split(MARKER)
   await expect(`${introduction}${MARKER}\n\n${generated}\n`).toMatchFileSnapshot(path)
 })

@@ -148,10 +148,11 @@ function matcherOf(root, path) {
   return (test) => isListed(test) || isOwn(test) || test.startsWith(SMOKE_FOLDER) || test === 'test/layers.test.ts'
 }
 
-/** Returns the changed labs, those beside a changed program or picture, and for a changed mode its first lab in the syllabus. */
+/** Returns the changed labs, those beside a changed program or picture, and for a changed mode its first lab in the course. */
 export function affectedLabs(root, changed) {
   const isAffectedBy = (lab, path) => (path.endsWith('.md') ? path === lab : dirname(path) === dirname(lab))
-  const inOrder = textOf(root, 'docs/teaching/syllabus.md').match(/labs\/\S+\.md/g) ?? []
+  const { weeks } = JSON.parse(textOf(root, 'labs/course.json'))
+  const inOrder = weeks.flatMap(({ lessons }) => lessons.map(({ name }) => `labs/${name}.md`))
   const modes = changed.flatMap((path) => /^src\/modes\/([\w-]+)\//.exec(path)?.[1] ?? [])
   const ofModes = modes.map((mode) => inOrder.find((lab) => textOf(root, lab).includes(`\nmode: ${mode}\n`)))
   return labFiles(root).filter((lab) => ofModes.includes(lab) || changed.some((path) => isAffectedBy(lab, path)))

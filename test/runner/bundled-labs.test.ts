@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join, relative } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
@@ -10,6 +10,7 @@ import type { LabStep } from '../../src/language/lab-file/lab-file-types.ts'
 import { loadMode } from '../../src/modes/load-mode.ts'
 import { bundledLabName, labsFolder, resolveLabPath, shortLabPath } from '../../src/runner/bundled-labs.ts'
 import { loadLabs, readLabs } from '../../src/runner/lab-loader.ts'
+import { readCourseWeeks } from '../../src/runner/lesson-index.ts'
 
 const warnings: unknown[] = []
 const bundledLabs = await loadLabs({ paths: [labsFolder()], stdin: null, tags: [], warn: (warning) => warnings.push(warning) })
@@ -37,13 +38,9 @@ test('the absolute path of a bundled lab is shortened to its name', () => {
   expect(files.map(shortLabPath)).toEqual(['dynamo/cap', 'labs/smoke.md', '/home/ada/labs/smoke.md'])
 })
 
-test('the syllabus lists every lab, with its title and how long it takes', () => {
-  const list = readFileSync('docs/teaching/syllabus.md', 'utf8')
-  const rows = [...list.matchAll(/^- \[(.+)\]\(\.\.\/\.\.\/labs\/(\S+\.md)\) \((\d+)s\)$/gm)].map(([, title, file, seconds]) => ({
-    title,
-    file,
-    fast: Number(seconds) > 0 && Number(seconds) <= 600,
-  }))
+test('the lesson index lists every lab, with its title and how long it takes', () => {
+  const lessons = readCourseWeeks().flatMap((week) => week.lessons)
+  const rows = lessons.map(({ name, title, seconds }) => ({ title, file: `${name}.md`, fast: seconds > 0 && seconds <= 600 }))
   const labs = bundledLabs.map(({ file, lab }) => ({ title: lab.title, file: relative(labsFolder(), file), fast: true }))
   const byFile = (a: { file?: string | undefined }, b: { file?: string | undefined }): number => ((a.file ?? '') < (b.file ?? '') ? -1 : 1)
   expect(rows.sort(byFile)).toEqual(labs.sort(byFile))

@@ -8,7 +8,7 @@ import { modeTable } from '../../modes/mode-table.ts'
 import { packageVersion } from '../../package.ts'
 import { bundledLabName, labsFolder } from '../../runner/bundled-labs.ts'
 import { type LabSource, loadLabs } from '../../runner/lab-loader.ts'
-import { type CourseWeek, formatIndex, INDEX_FILE, type ListedLesson, readCourseWeeks } from '../../runner/lesson-index.ts'
+import { type CourseWeek, INDEX_FILE, type LessonIndex, type ListedLesson, readLessonIndex } from '../../runner/lesson-index.ts'
 import { isFolder } from '../../util/io/is-folder.ts'
 import { whyNotCommand, whyNotMode, whyNotNodes } from '../run/page-rules.ts'
 import { LIMITS } from '../run/recording.ts'
@@ -43,8 +43,8 @@ export async function packLabs(
   note: (text: string) => void,
   kept: KeptSolutions = 'course',
 ): Promise<PackedLabs> {
-  const course = readCourseWeeks()
-  const listed = course.flatMap(({ lessons }) => lessons)
+  const index = readLessonIndex()
+  const listed = index.weeks.flatMap(({ lessons }) => lessons)
   const isCourse = paths.length === 0
   const selection = isCourse ? listed.map(({ name }) => `${labsFolder()}${name}.md`) : paths
   const sources = await loadLabs({ paths: selection, stdin: null, tags: [], isListing: true, note })
@@ -61,11 +61,12 @@ export async function packLabs(
   const { figures, warnings } = packFigures(texts, paths.filter(isFolder))
   for (const warning of warnings) note(formatFigureWarning(warning))
   const weeks: readonly CourseWeek[] = isCourse
-    ? course.map((week) => ({ ...week, lessons: week.lessons.filter(({ name }) => lessons.includes(name)) }))
-    : [{ title: 'Labs', lessons: packed.map(({ lesson }) => lesson), coming: [] }]
+    ? index.weeks.map(({ title, lessons: all }) => ({ title, lessons: all.filter(({ name }) => lessons.includes(name)) }))
+    : [{ title: 'Labs', lessons: packed.map(({ lesson }) => lesson) }]
+  const pageIndex: LessonIndex = { ...index, weeks: weeks.filter((week) => week.lessons.length > 0) }
   const files = {
     'package.json': JSON.stringify({ version: packageVersion() }),
-    [INDEX_FILE]: formatIndex(weeks),
+    [INDEX_FILE]: JSON.stringify(pageIndex),
     ...Object.fromEntries(texts.map(({ lesson, text }) => [`labs/${lesson}.md`, text])),
   }
   const modes = modeTable.filter(({ name }) => whyNotMode(name) === null).map(({ name, summary }) => ({ name, summary }))
