@@ -96,22 +96,13 @@ async function mark(baseContext: CliContext, solutions: readonly string[], flags
     isDecided: (row) => marks.hasPointsFor(row),
     ...baseDirOption(flags),
   }
+  // Only a lab's command creates a run folder.
+  const folderFlag = program === undefined ? folderFlagFor(request.baseDir ?? null) : ''
   const onMarked = (marked: StudentMarked): void => {
+    const reproduceCommands = marked.reproduceCommands.map((command) => `${command}${folderFlag}`)
     marks.add(marked.rows)
     progress.done(marked.student)
-    printLines(
-      humanOutput,
-      fitToTerminal(
-        context,
-        formatStudentResult({
-          ...marked,
-          // Only a lab's command creates a run folder.
-          reproduceCommands: marked.reproduceCommands.map((line) =>
-            line.startsWith('splitbrain run ') ? `${line}${folderFlagFor(request.baseDir ?? null)}` : line,
-          ),
-        }),
-      ),
-    )
+    printLines(humanOutput, fitToTerminal(context, formatStudentResult({ ...marked, reproduceCommands })))
   }
   const result = await withStopSignal(context, (signal) =>
     context.modules.markLabs(request, onMarked, signal, (student, of) => progress.begin(student, of)),
