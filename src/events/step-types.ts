@@ -30,10 +30,23 @@ export interface StateChange {
   readonly after?: Json
 }
 
+/** What a handler is called for. `due-timer` is a timer of a built-in mode that an earlier input of the same step may have cancelled. */
+export type HandlerInput = 'start' | 'message' | 'timer' | 'due-timer' | 'invoke' | 'action' | 'sync' | 'set'
+
 /** One call of a protocol's handler. A step has several if it handles several inputs, or if timers are due. */
 export interface HandlerCall {
   /** Such as `receives ping from n2`, or `fires the timer retry`. */
   readonly cause: string
+  /** Absent if the call is that of no single handler, as with `givesUp`. */
+  readonly input?: HandlerInput
+  /** The name of the timer, if a timer is the input. */
+  readonly timer?: string
+  /** The name of the action, if an action is the input. */
+  readonly action?: string
+  /** The sender, if a message is the input. */
+  readonly sender?: EndpointId
+  /** The type of that message. */
+  readonly received?: string
   /** Where the handler is, as `file:line`. A built-in mode's file is given from the package's root: `src/modes/raft/node.ts:66`. */
   readonly source?: string
   /** The name of the function at `source`, in a built-in mode. */
@@ -44,12 +57,6 @@ export interface HandlerCall {
 
 /** A call as the observer of a run gets it, with data that a saved step does not keep. */
 export interface ObservedCall extends HandlerCall {
-  /** The name of the timer, if a timer is the cause. */
-  readonly timer?: string
-  /** In a user's protocol: the sender, if a message is the cause. */
-  readonly sender?: EndpointId
-  /** In a user's protocol: the type of that message. */
-  readonly received?: string
   /** In a user's protocol. It is complete once the handler has returned. */
   readonly effects?: CallEffects | undefined
 }
@@ -120,11 +127,15 @@ export interface Step {
   /** Set if the process has a write in flight after the step. */
   readonly endsUnsynced?: true
   readonly handlers: readonly HandlerCall[]
+  /** The index in `handlers` of the one that `text` names. */
+  readonly namedHandler?: number
   /** The net changes of all handlers. */
   readonly changes: readonly StateChange[]
   readonly sent: readonly StepMessage[]
   /** What else happened: the user's log lines, emitted events, and the results of operations. */
   readonly notes: readonly string[]
+  /** Those of `notes` that are about a message which has not left the process. */
+  readonly unsentNotes?: readonly string[]
   /**
    * The changes, notes and messages by handler, in the order of the calls. Absent if the step has only the handler that `text` names, and
    * in a built-in mode, whose machine handles the inputs of a step together. `partsOf` also covers those steps.

@@ -274,6 +274,8 @@ export class ObservedCluster {
         note = onHandler?.(
           {
             cause: formatCause(event),
+            input: event.kind,
+            ...(event.kind === 'action' && { action: event.name }),
             ...(event.kind === 'timer' && { timer: timerName(event.name) }),
             ...(event.kind === 'message' && { sender: event.from, received: event.message.type }),
             ...sourceOfHandler(this.#program, id, event),

@@ -24,7 +24,10 @@ export function staleReadSteps(beats = 30): SavedSteps {
     step('c1', 'invoke', 'c1 begins put x', { sent: [put] }),
     step('n1', 'deliver', `n1 receives put ${EVIL} from c1`, {
       ...{ message: put, sent: [copy], state: written, notes: [EVIL] },
-      ...{ changes: [{ path: 'value', before: null, after: EVIL }], handlers: [{ cause: 'receives put from c1', source: 'store.ts:12' }] },
+      ...{
+        changes: [{ path: 'value', before: null, after: EVIL }],
+        handlers: [{ cause: 'receives put from c1', input: 'message', source: 'store.ts:12' }],
+      },
     }),
     step('n2', 'crash', 'n2 crashes', { state: empty }),
     ...Array.from({ length: beats }, beat),

@@ -23,10 +23,11 @@ const part = fields<Pick<StepPart, 'cause' | 'changes' | 'notes' | 'sent'>>({
   notes: list(text),
   sent: list(message),
 })
-const step = fields<Omit<Step, 'timers' | 'isDuplicate' | 'endsUnsynced' | 'state'>>({
+const step = fields<Omit<Step, 'timers' | 'isDuplicate' | 'endsUnsynced' | 'state' | 'unsentNotes'>>({
   ...{ number, atUs: number, process: nullable(text), text, message: optional(message), sent: list(message), notes: list(text) },
   kind: oneOf('start', 'deliver', 'timer', 'invoke', 'sync', 'network', 'crash', 'restart', 'fault', 'recover'),
-  handlers: list(fields<Omit<HandlerCall, 'name' | 'givesUp'>>({ cause: text, source: optional(text) })),
+  handlers: list(fields<Pick<HandlerCall, 'cause' | 'input' | 'source'>>({ cause: text, input: optional(text), source: optional(text) })),
+  namedHandler: optional(number),
   isDropped: optional(boolean),
   changes,
   parts: optional(list(part)),
@@ -56,12 +57,22 @@ export function parseSavedSteps(source: string): SavedSteps | null {
 
 /** Adds the fields that the files of earlier versions lack. The texts are those of these versions, so they must never change. */
 function upgradeSavedSteps(saved: SavedSteps): SavedSteps {
-  const { violation, steps } = saved
+  const { violation, starts, steps } = saved
   return {
     ...saved,
     violation: { hasReason: violation.why !== 'the rule does not hold', ...violation },
-    steps: steps.map((one) => (one.kind === 'network' ? { isDropped: one.text.startsWith('the network drops'), ...one } : one)),
+    starts: starts.map(upgradeStep),
+    steps: steps.map(upgradeStep),
   }
+}
+
+function upgradeStep(one: Step): Step {
+  if (one.kind === 'network') return { isDropped: one.text.startsWith('the network drops'), ...one }
+  if (one.handlers.some(({ input }) => input !== undefined)) return one
+  // The page needs to know only which handlers receive a message, and which one the sentence names.
+  const handlers = one.handlers.map((call): HandlerCall => (call.cause.startsWith('receives ') ? { ...call, input: 'message' } : call))
+  const namedHandler = handlers.findIndex(({ cause }) => one.text.includes(cause))
+  return namedHandler < 0 ? { ...one, handlers } : { namedHandler, ...one, handlers }
 }
 
 /** Keeps the last `maxSteps` steps. */
@@ -120,6 +131,8 @@ function traceStepOf(one: Step, hidesRoutine: boolean): TraceStep {
   const isRoutine = hidesRoutine && isQuiet && (one.message?.isRoutine ?? (kind === 'timer' || kind === 'sync'))
   return {
     ...{ atNs: atUs * 1e3, kind, process, text, state, changes, handlers, notes },
+    ...(one.message !== undefined && { namesMessage: true }),
+    ...(one.namedHandler !== undefined && { namedHandler: one.namedHandler }),
     ...(one.parts !== undefined && { parts: one.parts }),
     ...(one.elapsed !== undefined && { elapsed: one.elapsed }),
     ...(number > 0 && { number }),

@@ -13,6 +13,8 @@ export interface TraceStep {
   readonly process: EndpointId | null
   /** One short sentence. If it is empty, the page describes the step by the message that it receives, with the body. */
   readonly text: string
+  /** Set if `text` names the message that the step receives. The sentence of an operation's end may name only its result. */
+  readonly namesMessage?: true
   /** The step's number in its schedule, as the debugger shows it. */
   readonly number?: number
   /** `violation` marks the step that breaks the rule. `witness` marks the other steps that prove it, and the path of a lost value. */
@@ -24,6 +26,8 @@ export interface TraceStep {
   /** If absent, the page compares `state` with the process's previous state. */
   readonly changes?: readonly StateChange[]
   readonly handlers?: readonly HandlerCall[]
+  /** The index in `handlers` of the one that `text` names. */
+  readonly namedHandler?: number
   readonly notes?: readonly string[]
   readonly parts?: readonly StepPart[]
   readonly elapsed?: ElapsedTime

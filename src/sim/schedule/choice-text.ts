@@ -1,10 +1,11 @@
 /** Describes a choice in one sentence. */
 
 import type { HandlerCall, Step, StepMessage } from '../../events/step-types.ts'
-import { INVOKE_VERB, SYNC_CAUSE, timerCause } from '../../protocol/step-phrases.ts'
+import { INVOKE_VERB, SYNC_CAUSE } from '../../protocol/step-phrases.ts'
 import { formatCause, formatNamedMessage, formatValue } from '../../user-protocol/step-text.ts'
 import { describeLastingFaults, lastingFaultsOf } from '../liveness/lasting-faults.ts'
 import { describeFaultActions } from '../nemesis/fault-actions.ts'
+import { typeInSchedule } from './message-log.ts'
 import type { Choice } from './schedule.ts'
 
 const KINDS: Readonly<Record<Choice['does'], Step['kind']>> = {
@@ -26,18 +27,19 @@ interface Outcome {
 
 /** Returns the handler that the choice's sentence names. Of batched inputs, the choice's own is the last. */
 export function namedHandler(choice: Choice, handlers: readonly HandlerCall[]): HandlerCall | undefined {
-  const beginning = (words: string): HandlerCall[] => handlers.filter(({ cause }) => `${cause} `.startsWith(`${words} `))
   switch (choice.does) {
     case 'deliver':
-      return beginning(`receives ${choice.type}`).findLast(({ cause }) => cause.endsWith(` from ${choice.from}`))
+      return handlers.findLast(({ sender, received = '' }) => sender === choice.from && typeInSchedule(received) === choice.type)
     case 'timer':
-      return handlers.find(({ cause }) => choice.name !== undefined && cause === timerCause(choice.name)) ?? handlers[0]
+      return handlers.find(({ input, timer }) => input === 'timer' && timer === choice.name) ?? handlers[0]
     case 'invoke':
-      return beginning(INVOKE_VERB)[0]
+      return handlers.find(({ input }) => input === 'invoke')
     case 'act':
-      return beginning(`runs ${choice.name}`).at(-1)
+      return handlers.findLast(({ action }) => action === choice.name)
+    case 'sync':
+      return handlers.find(({ input }) => input === 'sync')
     case 'restart':
-      return beginning('starts')[0]
+      return handlers.find(({ input }) => input === 'start')
     case 'give-up':
       return handlers.find(({ givesUp }) => givesUp)
     default:

@@ -54,7 +54,7 @@ export class DescribedRun {
     this.#times = new ElapsedTimes(options.mode.simulation.showsSteps === true)
     const onNote = (text: string, id: EndpointId): void => void this.#notes.push({ id, text })
     const onHandler = (call: ObservedCall, id: EndpointId): ((note: string) => void) => {
-      const { timer: _timer, sender: _sender, received: _received, effects, ...saved } = call
+      const { effects, ...saved } = call
       this.#handlers.push({ id, call: saved })
       this.#times.onHandler(call, id)
       onCall?.(call, id)
@@ -72,12 +72,19 @@ export class DescribedRun {
       const own = this.run.messages.all.filter(({ from }) => from === id)
       const sent = this.#describeSent(id, own)
       const start = { number: 0, atUs: 0, kind: 'start', process: id, text: `${id} starts`, changes: [] } as const
+      const handlers = this.#handlersOf(id)
+      const unsent = this.#isWriting(id) ? this.#unsentOf(id, false) : []
       return [
         {
           ...start,
-          handlers: this.#handlersOf(id),
+          handlers,
+          ...namedHandlerField(
+            handlers,
+            handlers.find(({ input }) => input === 'start'),
+          ),
           sent,
-          notes: [...this.#notesOf(id), ...(this.#isWriting(id) ? this.#unsentOf(id, false) : [])].map(({ text }) => text),
+          notes: [...this.#notesOf(id), ...unsent].map(({ text }) => text),
+          ...unsentNotesField(unsent),
           state: this.#updateState(id),
           timers: this.timersOf(id),
         },
@@ -108,10 +115,10 @@ export class DescribedRun {
     const sent = this.#describeSent(process, run.messages.all.slice(sentBefore))
     const wasStopped = run.wasStopped && sent.length === 0
     const hasUnsent = process !== null && handlers.length > 0 && (wasStopped || 'unsynced' in choice)
-    const notes = [...this.#notesOf(process), ...(hasUnsent ? this.#unsentOf(process, wasStopped) : []), ...this.#refusalNotes()]
-    const parts = this.#parts?.finish({ named: namedHandler(choice, handlers), before, after, notes, sent }, (send) =>
-      this.#contentOf(send),
-    )
+    const unsent = hasUnsent ? this.#unsentOf(process, wasStopped) : []
+    const ownHandler = namedHandler(choice, handlers)
+    const notes = [...this.#notesOf(process), ...unsent, ...this.#refusalNotes()]
+    const parts = this.#parts?.finish({ named: ownHandler, before, after, notes, sent }, (send) => this.#contentOf(send))
     this.#parts = null
     const untimed: Step = {
       ...{ number: run.choices.length, atUs: run.nowUs, kind, process, handlers, changes, sent },
@@ -120,7 +127,9 @@ export class DescribedRun {
       ...(isDuplicate && { isDuplicate }),
       ...(process !== null && this.#isWriting(process) && { endsUnsynced: true }),
       ...(kind === 'network' && { isDropped: choice.does === 'drop' }),
+      ...namedHandlerField(handlers, ownHandler),
       notes: notes.map((note) => note.text),
+      ...unsentNotesField(unsent),
       ...(parts !== undefined && { parts }),
       state: process === null ? null : this.stateOf(process),
       ...(process !== null && { timers: this.timersOf(process) }),
@@ -242,6 +251,14 @@ export class DescribedRun {
     this.#states.set(id, state)
     return state
   }
+}
+
+function namedHandlerField(handlers: readonly HandlerCall[], named: HandlerCall | undefined): Pick<Step, 'namedHandler'> {
+  return named === undefined ? {} : { namedHandler: handlers.indexOf(named) }
+}
+
+function unsentNotesField(unsent: readonly StepNote[]): Pick<Step, 'unsentNotes'> {
+  return unsent.length === 0 ? {} : { unsentNotes: unsent.map(({ text }) => text) }
 }
 
 function fieldsAlsoIn(state: Json, other: Json): Json {

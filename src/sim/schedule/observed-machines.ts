@@ -98,22 +98,24 @@ export class ObservedMachines implements ProcessViews {
   }
 
   #reportInput(id: EndpointId, observed: Observed, input: Input, nowUs: number, isAlone: boolean): void {
-    const report = (cause: string, key: string, details: Pick<ObservedCall, 'timer'> = {}): void =>
-      this.#listener.onHandler({ cause, ...details, ...this.#placeOf(id, key) }, id)
-    if (input.kind === 'start') report('starts', 'start')
-    else if (input.kind === 'stored') report(SYNC_CAUSE, 'sync')
+    const report = (key: string, call: HandlerCall): void => this.#listener.onHandler({ ...call, ...this.#placeOf(id, key) }, id)
+    if (input.kind === 'start') report('start', { input: 'start', cause: 'starts' })
+    else if (input.kind === 'stored') report('sync', { input: 'sync', cause: SYNC_CAUSE })
     else if (input.kind === 'message') {
       const message = input.message as Message & { readonly re?: unknown }
-      report(`receives ${message.type} from ${input.from}`, message.re === undefined ? message.type : `reply ${message.type}`)
+      const key = message.re === undefined ? message.type : `reply ${message.type}`
+      report(key, { input: 'message', sender: input.from, received: message.type, cause: `receives ${message.type} from ${input.from}` })
     } else if (input.kind === 'tick') {
       const due = new Set(observed.timers.filter(({ atUs }) => atUs <= nowUs).map(({ name }) => name))
       // An earlier input of the step may cancel a timer that is due, as a heartbeat does with the election timer.
-      for (const name of due.size > 0 ? due : [UNNAMED_TIMER])
-        report(isAlone ? timerCause(name) : `has the timer ${name} due`, `timer ${name}`, { timer: name })
+      for (const name of due.size > 0 ? due : [UNNAMED_TIMER]) {
+        if (isAlone) report(`timer ${name}`, { input: 'timer', timer: name, cause: timerCause(name) })
+        else report(`timer ${name}`, { input: 'due-timer', timer: name, cause: `has the timer ${name} due` })
+      }
     } else if (input.control.type === 'invoke') {
       observed.operation = input.control.operation
-      report(`${INVOKE_VERB} ${formatOperation(observed.operation)}`, 'invoke')
-    } else if (input.control.type === 'set') report(`sets ${input.control.name}=${input.control.value}`, 'set')
+      report('invoke', { input: 'invoke', cause: `${INVOKE_VERB} ${formatOperation(observed.operation)}` })
+    } else if (input.control.type === 'set') report('set', { input: 'set', cause: `sets ${input.control.name}=${input.control.value}` })
   }
 
   #afterStep(id: EndpointId, observed: Observed, output: Output): void {

@@ -3,7 +3,6 @@
  * in the step of a message or of another timer, whose handler a reader then suspects.
  */
 import { isCount } from '../../events/state-changes.ts'
-import type { ObservedCall } from '../../events/step-types.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import { DescribedRun } from '../schedule/described-run.ts'
 import type { ScheduleRunOptions } from '../schedule/schedule-run.ts'
@@ -51,15 +50,11 @@ function separations(steps: readonly TraceStep[], at: number, hidden: HiddenTime
 
 /** Returns, for each step, the first timer that changes a state in it but is not the step's own handler. Counting its ticks is no change. */
 function hiddenTimers(state: ShrinkState, start: Start): (HiddenTimer | null)[] {
-  const names = new Map<string | undefined, string>()
-  const onHandler = ({ cause, timer }: ObservedCall): void => {
-    if (timer !== undefined) names.set(cause, timer)
-  }
-  const described = new DescribedRun({ ...start, changes: state.current.changes, onHandler })
+  const described = new DescribedRun({ ...start, changes: state.current.changes })
   for (const { choice } of state.steps) if (choice.does !== 'recover') described.step(choice)
   return described.steps.map(({ process: node, parts = [] }) => {
-    const part = parts.find(({ isNamed, cause, changes }) => isNamed !== true && names.has(cause) && !changes.every(isCount))
-    const name = names.get(part?.cause)
+    const part = parts.find(({ isNamed, timer, changes }) => isNamed !== true && timer !== undefined && !changes.every(isCount))
+    const name = part?.timer
     return node === null || name === undefined ? null : { node, name }
   })
 }

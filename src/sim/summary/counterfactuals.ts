@@ -2,7 +2,6 @@
 import { isCount } from '../../events/state-changes.ts'
 import type { Step, StepMessage, StepPart } from '../../events/step-types.ts'
 import { isClient } from '../../protocol/endpoint-ids.ts'
-import { timerCause } from '../../protocol/step-phrases.ts'
 import type { Interruptible } from '../runner/interruptible.ts'
 import { changed } from '../schedule/idle-recovery.ts'
 import type { ScheduleInMode } from '../schedule/saved-schedule.ts'
@@ -117,7 +116,7 @@ function hasTimerThatWouldFireLater(step: Step, steps: readonly Step[]): boolean
   if (!later.some((other) => other.process === process || other.kind === 'recover')) return false
   const arrives = (sent: StepMessage): boolean => later.some(({ message }) => message !== undefined && keyOf(message) === keyOf(sent))
   const hasEffect = ({ changes, notes, sent }: StepPart): boolean => changes.length + notes.length > 0 || sent.some(arrives)
-  if (kind !== 'timer') return parts.some((part) => part.cause?.startsWith(timerCause('')) && hasEffect(part))
-  const repeats = handlers.every(({ cause }) => timers.some(({ name }) => cause === timerCause(name)))
+  if (kind !== 'timer') return parts.some((part) => part.input === 'timer' && hasEffect(part))
+  const repeats = handlers.every(({ input, timer }) => input === 'timer' && timers.some(({ name }) => name === timer))
   return hasEffect(step) || !(repeats || isClient(process ?? ''))
 }

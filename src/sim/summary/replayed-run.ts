@@ -34,7 +34,9 @@ export class ReplayedRun {
   #running: { readonly call: ObservedCall; readonly id: EndpointId; readonly before: Json } | null = null
 
   constructor({ mode, bug, schedule }: ScheduleInMode) {
-    this.described = new DescribedRun({ mode, bug, ...schedule, onHandler: (call, id) => this.#onHandler(call, id) })
+    // A built-in mode's machine handles the inputs of a step together, so no effect can be traced to one of its messages.
+    const traced = (call: ObservedCall): ObservedCall => (mode.simulation.showsSteps === true ? call : withoutMessage(call))
+    this.described = new DescribedRun({ mode, bug, ...schedule, onHandler: (call, id) => this.#onHandler(traced(call), id) })
     const { run, steps } = this.described
     for (const choice of schedule.choices) {
       if (choice.does === 'recover') this.#beginRecovery()
@@ -76,4 +78,8 @@ export class ReplayedRun {
     else if (sender !== id && !isClient(sender) && !isClient(id))
       this.ignored.push({ sender, step: { ...made, notes: ['no change', ...sends] } })
   }
+}
+
+function withoutMessage({ sender: _sender, received: _received, ...call }: ObservedCall): ObservedCall {
+  return call
 }

@@ -35,10 +35,11 @@ export function detailsOf({ step, reasons }: RankedStep, conflict: Conflict): De
   const light = changes.filter(({ weight }) => weight > 0 && weight < MIN_WEIGHT)
   const offered = changes.some(({ isMajor }) => isMajor) ? light.slice(0, 1) : light
   // The notes on unsent messages repeat a message for each receiver.
-  const notes = step.notes.flatMap((note) => {
+  const ownNotes = step.notes.filter((note) => !step.unsentNotes?.includes(note))
+  const notes = ownNotes.map((note) => {
     const text = shorten(compact(note))
     const weight = events.find((event) => event.text === text)?.weight ?? 4
-    return /^(holds|is about to send) /.test(note) ? [] : [{ text, weight, cause: causeOf(step, (part) => part.notes.includes(note)) }]
+    return { text, weight, cause: causeOf(step, (part) => part.notes.includes(note)) }
   })
   const isTimeout = conflict.timeouts.some(({ firedIn }) => firedIn === step)
   const isUnchanged = (step.kind === 'deliver' || isTimeout) && changes.length === 0 && step.state !== null

@@ -4,7 +4,6 @@ import { isCount } from '../../events/state-changes.ts'
 import { TEXT_WIDTH } from '../../events/step-text.ts'
 import type { Step, StepMessage, StepPart } from '../../events/step-types.ts'
 import { isClient } from '../../protocol/endpoint-ids.ts'
-import { timerCause } from '../../protocol/step-phrases.ts'
 import { formatNamedMessage, isOp } from '../../user-protocol/step-text.ts'
 import { isObject } from '../../util/schema.ts'
 import { ellipsize, textWidth } from '../../util/text-width.ts'
@@ -46,8 +45,7 @@ export function formatEntries(chosen: readonly RankedStep[], conflict: Conflict,
 function handlersOf(entry: RankedStep, conflict: Conflict): RankedStep[] {
   const { step } = entry
   const { parts = [] } = step
-  const isApart = ({ isNamed, cause, changes }: StepPart): boolean =>
-    isNamed !== true && cause?.startsWith(timerCause('')) === true && changes.length > 0
+  const isApart = ({ isNamed, input, changes }: StepPart): boolean => isNamed !== true && input === 'timer' && changes.length > 0
   if (!parts.some(isApart)) return [entry]
   const withOnly = (own: readonly StepPart[]): Step => ({
     ...step,

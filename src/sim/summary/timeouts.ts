@@ -1,7 +1,6 @@
 /** Finds the timeouts of a run: the timers that a server set as it sent to another server, and that later fired. */
 import type { Step } from '../../events/step-types.ts'
 import { isClient } from '../../protocol/endpoint-ids.ts'
-import { timerCause } from '../../protocol/step-phrases.ts'
 
 export interface Timeout {
   readonly setIn: Step
@@ -22,7 +21,7 @@ export function findTimeouts(steps: readonly Step[]): Timeout[] {
     return timers.flatMap(({ name }) => {
       const isPending = (step: Step | undefined): boolean => step?.timers?.some((timer) => timer.name === name) === true
       if (isPending(previous)) return []
-      const fires = ({ handlers }: Step): boolean => handlers.some(({ cause }) => cause === timerCause(name))
+      const fires = ({ handlers }: Step): boolean => handlers.some(({ input, timer }) => input === 'timer' && timer === name)
       // A handler of the recovery phase is recorded only as the next one begins, whose own timer may then be gone already.
       const isCancelled = (step: Step): boolean => step.kind !== 'recover' && !isPending(step)
       const end = steps.slice(at + 1).find((step) => isOwn(step) && (fires(step) || isCancelled(step)))

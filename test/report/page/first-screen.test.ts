@@ -3,8 +3,8 @@ import { expect, it } from 'vitest'
 import { formatSavedSteps } from '../../../src/events/saved-steps.ts'
 import { renderPageWithinLimit } from '../../../src/report/page/render-within-size-limit.ts'
 import { causeSection } from '../../../src/report/page/sections/cause.ts'
+import { hiddenSteps } from '../../../src/report/page/trace/hidden-steps.ts'
 import { stateHistoryOf } from '../../../src/report/page/trace/state-panel.ts'
-import { hiddenSteps } from '../../../src/report/page/trace/trace-diagram.ts'
 import { explainSavedSteps, parseSavedSteps } from '../../../src/report/recording/saved-steps-explanation.ts'
 import { simulatedRun, staleReadSteps } from '../simulated-run-fixture.ts'
 import { parseXml } from '../xml-validator.ts'
@@ -59,6 +59,23 @@ it('draws the page from the events if the steps are damaged, and says so', async
   const page = await renderPageWithinLimit(simulatedRun(formatSavedSteps(staleReadSteps()).slice(0, -20)))
   expect(page).toContain('torn or unreadable')
   expect(page).not.toContain('reads: any')
+})
+
+it('lists the handlers that a sentence does not name, by fields, and by the text only in a file without them', () => {
+  const saved = staleReadSteps(0)
+  const listed = (step: object): string[] => {
+    const file = { ...saved, steps: [{ ...saved.steps[0], kind: 'timer', text: 'n1 fires the timer vote', ...step }] }
+    const { source } = causeSection({ ...explainSavedSteps(parseSavedSteps(JSON.stringify(file)) ?? saved, 100), messageCounts: [] })
+    return [...source.matchAll(/class="also">also ([^<]+)/g)].map(([, cause = '']) => cause)
+  }
+  const causes = ['receives ping from n2', 'fires the timer vote', 'fires the timer beat']
+  expect(listed({ handlers: causes.map((cause) => ({ cause })) })).toEqual(['fires the timer beat'])
+  const handlers = [
+    { cause: 'first', input: 'message' },
+    { cause: 'second', input: 'timer' },
+    { cause: 'third', input: 'timer' },
+  ]
+  expect(listed({ handlers, namedHandler: 1 })).toEqual(['third'])
 })
 
 it('takes a dropped message and a missing reason from fields, and from the text only in a file without them', () => {

@@ -1,9 +1,5 @@
-/** Describes a trace as a space-time diagram, with a row and a sentence for each step. */
-import { withHeadings } from '../../../events/step-parts.ts'
-import { formatChanges, formatElapsed } from '../../../events/step-text.ts'
-import type { StepPart } from '../../../events/step-types.ts'
+/** Lays out a trace as a space-time diagram, with a row for each step and an arrow for each message. */
 import { eventNameOf } from '../../../protocol/logical-timestamps.ts'
-import { formatNamedMessage } from '../../../user-protocol/step-text.ts'
 import {
   type Columns,
   classesOf,
@@ -15,127 +11,103 @@ import {
 } from '../../diagram/space-time-diagram.ts'
 import type { Trace, TraceMessage, TraceStep } from '../../recording/trace-model.ts'
 import { formatRunTime } from '../charts/time-axis.ts'
-import { element, type Html, html, MAX_LINE_CHARS, truncateText } from '../html.ts'
+import { element, type Html, html, truncateText } from '../html.ts'
+import { isHiddenMessage } from './hidden-steps.ts'
+import { listDetails } from './row-details.ts'
+import { rowText } from './row-text.ts'
 
-const MAX_DETAILS = 12
+/** The shortest trace whose rows show their times. */
 const MIN_TIMED_NS = 1e6
-const LABEL_CHAR_WIDTH = 5.6
 
-/** Returns for each step whether it is hidden at first. A routine step stays if it sends a message that a shown step receives. */
-export function hiddenSteps({ steps, messages }: Trace): readonly boolean[] {
-  const hidden = steps.map(({ isRoutine, mark }) => isRoutine === true && mark === undefined)
-  const received = Map.groupBy(messages, ({ endStep }) => endStep)
-  for (let at = steps.length - 1; at >= 0; at--)
-    if (!hidden[at])
-      for (const { sentStep, isRoutine } of received.get(at) ?? []) if (sentStep !== null && !isRoutine) hidden[sentStep] = false
-  return hidden
-}
+/** The processes share this width, as long as each column stays within its bounds. */
+const ALL_COLUMNS_PX = 360
+const MIN_COLUMN_PX = 30
+const MAX_COLUMN_PX = 110
 
-export function isHiddenMessage({ isRoutine, sentStep, endStep }: TraceMessage, hidden: readonly boolean[]): boolean {
-  return isRoutine === true || hidden[sentStep ?? -1] === true || hidden[endStep ?? -1] === true
-}
+/** The parts of the cell to the left of the columns. */
+const TIME_COLUMN_PX = 62
+const EMPTY_TIME_COLUMN_PX = 4
+const NUMBER_COLUMN_PX = 30
+
+const MAX_LABEL_CHARS = 18
+const LABEL_CHAR_PX = 5.6
+/** The room that a label needs besides its characters, when its side is chosen. */
+const LABEL_PADDING_PX = 10
+/** The room that stays free when a label is cut to fit its side. */
+const LABEL_GAP_PX = 8
 
 /** Whether the steps span enough time to show it. Those that `explore` finds often follow each other at once. */
 export function isTimed({ steps }: Trace): boolean {
-  return (steps.at(-1)?.atNs ?? 0) - (steps[0]?.atNs ?? 0) >= MIN_TIMED_NS
+  const first = steps[0]
+  const last = steps.at(-1)
+  if (first === undefined || last === undefined) return false
+  return last.atNs - first.atNs >= MIN_TIMED_NS
 }
 
+/** `hidden` is the result of `hiddenSteps`. Each row's id is `id` and the index of its step. */
 export function traceDiagram(trace: Trace, id: string, hidden: readonly boolean[]): Html {
-  const { processes, steps, messages } = trace
-  const count = Math.max(1, processes.length)
-  const columns = { processes, width: count * Math.max(30, Math.min(110, Math.floor(360 / count))) }
-  const received = Map.groupBy(messages, ({ endStep }) => endStep)
-  const unreceived = Map.groupBy(received.get(null) ?? [], ({ sentStep }) => sentStep)
-  const timed = isTimed(trace)
-  const events = steps.map((step, at): DiagramEvent<Html> => {
-    const { kind, process, mark, number, atNs } = step
-    const message = received.get(at)?.[0]
+  const columns = layOutColumns(trace)
+  const showsTime = isTimed(trace)
+  const byEndStep = Map.groupBy(trace.messages, ({ endStep }) => endStep)
+  const undeliveredBySentStep = Map.groupBy(byEndStep.get(null) ?? [], ({ sentStep }) => sentStep)
+  const events = trace.steps.map((step, row): DiagramEvent<Html> => {
+    const received = byEndStep.get(row) ?? []
+    const undelivered = undeliveredBySentStep.get(row) ?? []
+    const [message] = received
+    const details = listDetails(step, { received, undelivered }, hidden)
     return {
-      ...{ row: at, kind, process, label: labelOf(step, message, columns) },
-      classes: classesOf({ [`is-${mark}`]: mark !== undefined, routine: hidden[at] }),
-      attributes: { id: `${id}-${at}` },
-      when: html`${number === undefined || kind === 'violation' ? null : html`<b>${number}.</b> `}${timed ? formatRunTime(atNs) : ''}`,
-      says: html`<span class="says">${sentence(step, message)}${details(step, received.get(at) ?? [], unreceived.get(at) ?? [], hidden)}</span>
-`,
+      row,
+      kind: step.kind,
+      process: step.process,
+      label: message && placeLabel(step, message, columns),
+      classes: classesOf({ [`is-${step.mark}`]: step.mark !== undefined, routine: hidden[row] }),
+      attributes: { id: `${id}-${row}` },
+      when: whenCell(step, showsTime),
+      says: rowText(step, message, details),
     }
   })
-  const whenWidth = (timed ? 62 : 4) + (steps.some(({ number }) => number !== undefined) ? 30 : 0)
-  const arrows = messages.flatMap((message) => arrowOf(message, trace, hidden) ?? [])
-  return spaceTimeDiagram(element, { ...columns, whenWidth, events, arrows })
+  const arrows = trace.messages.flatMap((message) => placeArrow(message, trace, hidden) ?? [])
+  return spaceTimeDiagram(element, { ...columns, whenWidth: whenCellPx(trace), events, arrows })
+}
+
+function layOutColumns({ processes }: Trace): Columns {
+  const count = Math.max(1, processes.length)
+  const sharePx = Math.floor(ALL_COLUMNS_PX / count)
+  const columnPx = Math.max(MIN_COLUMN_PX, Math.min(MAX_COLUMN_PX, sharePx))
+  return { processes, width: count * columnPx }
+}
+
+function whenCellPx(trace: Trace): number {
+  const timePx = isTimed(trace) ? TIME_COLUMN_PX : EMPTY_TIME_COLUMN_PX
+  const isNumbered = trace.steps.some(({ number }) => number !== undefined)
+  return isNumbered ? timePx + NUMBER_COLUMN_PX : timePx
+}
+
+function whenCell({ number, kind, atNs }: TraceStep, showsTime: boolean): Html {
+  const showsNumber = number !== undefined && kind !== 'violation'
+  const numberHtml = showsNumber ? html`<b>${number}.</b> ` : null
+  const time = showsTime ? formatRunTime(atNs) : ''
+  return html`${numberHtml}${time}`
 }
 
 /** The label stands on the side from which the arrow does not come, if there is room. A row has one label, so labels never overlap. */
-function labelOf({ process }: TraceStep, message: TraceMessage | undefined, columns: Columns): DiagramLabel | undefined {
+function placeLabel({ process }: TraceStep, message: TraceMessage, columns: Columns): DiagramLabel | undefined {
   const x = columnOf(columns, process)
-  if (x === null || message === undefined) return undefined
-  const wanted = Math.min(message.type.length, 18) * LABEL_CHAR_WIDTH + 10
-  const [roomLeft, roomRight] = [x, columns.width - x]
-  const comesFromLeft = (columnOf(columns, message.from) ?? 0) <= x
-  const isRight = comesFromLeft ? roomRight >= Math.min(wanted, roomLeft) : roomLeft < Math.min(wanted, roomRight)
-  const text = truncateText(message.type, Math.min(18, Math.floor(((isRight ? roomRight : roomLeft) - 8) / LABEL_CHAR_WIDTH)))
-  return { text, side: isRight ? 'right' : 'left', classes: isRight === comesFromLeft ? undefined : 'low' }
+  if (x === null) return undefined
+  const roomPx = { left: x, right: columns.width - x }
+  const senderX = columnOf(columns, message.from) ?? 0
+  const arrowSide = senderX <= x ? 'left' : 'right'
+  const freeSide = arrowSide === 'left' ? 'right' : 'left'
+  const wantedPx = Math.min(message.type.length, MAX_LABEL_CHARS) * LABEL_CHAR_PX + LABEL_PADDING_PX
+  const fitsFreeSide = roomPx[freeSide] >= wantedPx
+  const side = fitsFreeSide || roomPx[freeSide] >= roomPx[arrowSide] ? freeSide : arrowSide
+  const fittingChars = Math.floor((roomPx[side] - LABEL_GAP_PX) / LABEL_CHAR_PX)
+  const text = truncateText(message.type, Math.min(MAX_LABEL_CHARS, fittingChars))
+  return { text, side, classes: side === arrowSide ? 'low' : undefined }
 }
 
-function sentence({ text, kind, process, mark }: TraceStep, message: TraceMessage | undefined): Html {
-  const words =
-    text !== '' || message === undefined
-      ? text
-      : message.lost === undefined
-        ? `${process} receives ${messageText(message)} from ${message.from}`
-        : `${messageText(message)} from ${message.from} never reaches ${message.to}: ${message.lost}`
-  const badge = mark === 'violation' ? html`<strong class="flag">✗ violation</strong> ` : null
-  return html`<span class="${kind === 'violation' ? 'main whole' : 'main'}">${badge}${truncateText(words, MAX_LINE_CHARS)}</span>`
-}
-
-function messageText({ type, body }: TraceMessage): string {
-  return formatNamedMessage({ type, body })
-}
-
-function details(
-  step: TraceStep,
-  received: readonly TraceMessage[],
-  unreceived: readonly TraceMessage[],
-  hidden: readonly boolean[],
-): Html {
-  const { text, changes = [], notes = [], handlers = [], parts, elapsed } = step
-  // The sentence of an operation's end may name only its result, and a datagram may hold several messages.
-  const unnamed = received.slice(text === '' || text.includes(received[0]?.type ?? '') ? 1 : 0, MAX_DETAILS)
-  // Messages that are handled together have their own rows.
-  const further = handlers.filter(({ cause }) => !text.includes(cause) && !cause.startsWith('receives '))
-  const item = (style: string, text: string): Html => html`<span class="${style}">${truncateText(text, MAX_LINE_CHARS)}</span>`
-  const unsent = (isOfPart: (message: TraceMessage) => boolean): Html[] => {
-    const lost = Map.groupBy(unreceived.filter(isOfPart), (message) => `${messageText(message)} ${message.lost} ${message.isRoutine}`)
-    return [...lost.values()].slice(0, MAX_DETAILS).map((copies) => {
-      const [first] = copies as [TraceMessage]
-      const words = `✕ to ${copies.map(({ to }) => to).join(' ')}, ${first.lost ?? 'not delivered'}: ${messageText(first)}`
-      return item(isHiddenMessage(first, hidden) ? 'unsent routine' : 'unsent', words)
-    })
-  }
-  const effects = (part: Pick<StepPart, 'changes' | 'notes'>): Html[] => [
-    ...part.notes.slice(-MAX_DETAILS).map((note) => item('said', note)),
-    ...formatChanges(part.changes).map((change) => item('change', change)),
-  ]
-  const items = [
-    ...(elapsed === undefined ? [] : [item('also', formatElapsed(elapsed))]),
-    ...unnamed.map((message) => item('body', `${text === '' ? 'and ' : ''}${messageText(message)}`)),
-    ...(parts === undefined
-      ? [
-          ...effects({ changes, notes }),
-          ...unsent(() => true),
-          ...further.slice(0, MAX_DETAILS).map(({ cause }) => item('also', `also ${cause}`)),
-        ]
-      : withHeadings(parts).flatMap((part) => [
-          ...part.headings.map((heading) => item('also', heading)),
-          ...effects(part),
-          ...unsent((message) => part.sent.some(({ to, type, nth }) => to === message.to && type === message.type && nth === message.nth)),
-        ])),
-  ]
-  const sources = [...new Set(handlers.flatMap(({ source }) => source ?? []))].slice(0, MAX_DETAILS)
-  const handledAt = sources.length === 0 ? null : html`<span class="source">handler: ${sources.join(', ')}</span>`
-  return html`${items.length === 0 ? null : html`<span class="more">${items}</span>`}${handledAt}`
-}
-
-function arrowOf(message: TraceMessage, { steps }: Trace, hidden: readonly boolean[]): DiagramArrow | null {
+/** Returns null for a message that no step of the trace sends or receives. */
+function placeArrow(message: TraceMessage, { steps }: Trace, hidden: readonly boolean[]): DiagramArrow | null {
   const { from, to, sentStep, endStep, lost, stamp } = message
   const firstRow = sentStep ?? endStep
   if (firstRow === null) return null
@@ -143,7 +115,11 @@ function arrowOf(message: TraceMessage, { steps }: Trace, hidden: readonly boole
   const arrives = lost === undefined && endStep !== null
   const marked = arrives && steps[lastRow]?.mark !== undefined
   return {
-    ...{ from, to, firstRow, lastRow, arrives },
+    from,
+    to,
+    firstRow,
+    lastRow,
+    arrives,
     classes: classesOf({ lost: !arrives, marked, level: sentStep === null, routine: isHiddenMessage(message, hidden) }),
     attributes: { 'data-from': firstRow, 'data-to': lastRow, 'data-stamp': stamp },
     title: stamp === undefined ? undefined : eventNameOf(stamp),

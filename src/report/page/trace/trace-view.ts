@@ -4,8 +4,9 @@ import type { Trace } from '../../recording/trace-model.ts'
 import { formatRunTime, roundPx } from '../charts/time-axis.ts'
 import { type Html, html } from '../html.ts'
 import type { TraceData } from '../script-data.ts'
+import { hiddenSteps, isHiddenMessage } from './hidden-steps.ts'
 import { stateHistoryOf, statePanel } from './state-panel.ts'
-import { hiddenSteps, isHiddenMessage, isTimed, traceDiagram } from './trace-diagram.ts'
+import { isTimed, traceDiagram } from './trace-diagram.ts'
 
 const MAX_TIMELINE_HEIGHT = 81
 const RULES: Readonly<Record<string, string>> = { fault: 'rule-fault', recover: 'rule-undone' }
