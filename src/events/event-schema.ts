@@ -150,6 +150,7 @@ const SCHEMAS: Readonly<Record<KnownEvent['type'], TypePredicate>> = {
         isRequired: boolean,
         notPromised: optional(text),
         proof: optional(list(text)),
+        proofTableLines: optional(number),
         witness: optional(list(fields({ process: number, type: text, f: text, time: number }))),
         responsible: optional(fields({ name: text, effect: text })),
       }),

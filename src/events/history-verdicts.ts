@@ -20,6 +20,8 @@ export interface VerdictRow {
   readonly notPromised?: string
   /** The lines that prove a violation, such as a table of operations. */
   readonly proof?: readonly string[]
+  /** The number of first lines of `proof` that are aligned in columns. Each later line is a sentence. Only a live run's page reads it. */
+  readonly proofTableLines?: number | undefined
   /** The events behind `proof`, if the live check found the violation. Absent if they are many, and in recordings before 0.8.0. */
   readonly witness?: readonly HistoryEvent[]
   /** The setting or bug that explains such a violation. */
@@ -45,7 +47,7 @@ export interface VerdictSummary {
 }
 
 /** A row of the screen's list of rules: an invariant, or a verdict with its proof. */
-export type RuleRow = InvariantRow & Pick<VerdictRow, 'notPromised' | 'proof'>
+export type RuleRow = InvariantRow & Pick<VerdictRow, 'notPromised' | 'proof' | 'proofTableLines'>
 
 /** The name under which the `invariants` event lists a live check that the mode promises to pass. */
 export function liveRuleName(check: string): string {
@@ -86,8 +88,8 @@ export function formatCoveredTime(upToNs: number): string {
   return `up to ${upToNs < 10e9 ? (Math.floor(upToNs / 1e8) / 10).toFixed(1) : Math.floor(upToNs / 1e9)} s`
 }
 
-function ruleRowOf({ check, verdict, why, upToNs, coverage, notPromised, proof }: VerdictRow): RuleRow {
-  const details = { why, ...(notPromised !== undefined && { notPromised }), ...(proof !== undefined && { proof }) }
+function ruleRowOf({ check, verdict, why, upToNs, coverage, notPromised, proof, proofTableLines }: VerdictRow): RuleRow {
+  const details = { why, ...(notPromised !== undefined && { notPromised }), ...(proof !== undefined && { proof, proofTableLines }) }
   if (verdict !== 'valid') return { name: check, holds: verdict === 'invalid' ? false : null, ...details }
   if (coverage === 'whole') return { name: liveRuleName(check), holds: true, ...details }
   const name = `${check} ${formatCoveredTime(upToNs)}`

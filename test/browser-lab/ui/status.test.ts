@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest'
-import { proofBlocks } from '../../../src/browser-lab/ui/status/proof-blocks.ts'
 import { followViolations, type ProofInput, type ProofState, violationsToOpen } from '../../../src/browser-lab/ui/status/proof-state.ts'
 import { needsCheck, verdictOf, violationsOf } from '../../../src/browser-lab/ui/status/verdict.ts'
 import type { VerdictRow } from '../../../src/events/history-verdicts.ts'
@@ -48,12 +47,5 @@ describe('the proof', () => {
 
   it('closes when the violation has gone', () => {
     expect(follow(follow(closed), { violations: [] }).opener).toBeNull()
-  })
-
-  it('keeps the rows of a table together, and escapes control characters', () => {
-    expect(proofBlocks(['  who  asked', '  c0   get', '', 'Cause: \u202e'])).toEqual([
-      { isTable: true, text: '  who  asked\n  c0   get' },
-      { isTable: false, text: String.raw`Cause: \u202e` },
-    ])
   })
 })

@@ -6,7 +6,6 @@ import { printable } from '../../../util/text-width.ts'
 import { IconButton } from '../IconButton.tsx'
 import { sentence } from '../sentence.ts'
 import { useLab } from '../use-lab.ts'
-import { proofBlocks } from './proof-blocks.ts'
 
 export function ProofPanel({ isAskedFor, onClose }: { readonly isAskedFor: boolean; onClose(): void }): JSX.Element {
   const rules = ruleRowsOf(useLab(({ scene }) => ({ verdicts: scene?.verdicts ?? NONE, invariants: scene?.invariants ?? NONE })))
@@ -33,12 +32,19 @@ export function ProofPanel({ isAskedFor, onClose }: { readonly isAskedFor: boole
 
 const NONE = [] as const
 
-function Rule({ rule: { name, holds, why, notPromised, proof = [] } }: { readonly rule: RuleRow }): JSX.Element {
+function Rule({ rule }: { readonly rule: RuleRow }): JSX.Element {
+  const { name, holds, why, notPromised, proof = [], proofTableLines } = rule
+  const lines = proof.map(printable)
+  const table = lines.slice(0, proofTableLines)
+  const sentences = lines.slice(table.length)
   return (
     <article data-holds={String(holds)}>
       <h2>{holds === null ? `? ${printable(name)}: not judged` : holds ? `✓ ${printable(name)}` : `✗ Violated: ${printable(name)}`}</h2>
       {why !== '' && <p>{printable(why)}</p>}
-      {proofBlocks(proof).map(({ isTable, text }) => (isTable ? <pre key={text}>{text}</pre> : <p key={text}>{text}</p>))}
+      {table.length > 0 && <pre>{table.join('\n')}</pre>}
+      {sentences.map((text) => (
+        <p key={text}>{text}</p>
+      ))}
       {notPromised !== undefined && <p class="muted">{sentence(notPromised)}</p>}
     </article>
   )

@@ -24,13 +24,15 @@ const MAX_WITNESS_EVENTS = 200
 
 type SampledRun = Pick<RunPort, 'mode' | 'options' | 'checked' | 'timeline' | 'history'>
 
+type Proof = Pick<VerdictRow, 'proof' | 'proofTableLines'>
+
 export class VerdictSampler {
   readonly #run: SampledRun
   /** The live check; null in a mode whose clients do not read keys. */
   readonly #live: IncrementalChecker | null
   readonly #operations = new LatestOperations()
   readonly #changes = new ChangeDetector()
-  readonly #proofs = new WeakMap<Verdict, readonly string[]>()
+  readonly #proofs = new WeakMap<Verdict, Proof>()
   #claimsWholeHistory = false
 
   constructor(run: SampledRun, check: CheckFunction = checkInThread, nowMs?: () => number) {
@@ -101,7 +103,7 @@ export class VerdictSampler {
       coverage: isWhole ? 'whole' : live?.isLagging === true ? 'lagging' : 'behind',
       isRequired,
       ...(notPromised !== null && { notPromised }),
-      ...(latest?.verdict.verdict === 'invalid' && { proof: this.#proofOf(latest.verdict) }),
+      ...(latest?.verdict.verdict === 'invalid' && this.#proofOf(latest.verdict)),
       ...(latest?.verdict.verdict === 'invalid' && latest === live?.latest && evidenceOf(latest.verdict)),
     }
   }
@@ -114,17 +116,16 @@ export class VerdictSampler {
     return setting === undefined || setting.startsWith('--bug') ? null : `${mode.name} mode does not promise this with ${setting}`
   }
 
-  #proofOf(verdict: Verdict): readonly string[] {
+  #proofOf(verdict: Verdict): Proof {
     const known = this.#proofs.get(verdict)
     if (known !== undefined) return known
     const [, ...evidence] = formatVerdict(verdict)
     const omitted = evidence.length - MAX_PROOF_LINES
     const { responsible } = verdict
-    const proof = [
-      ...evidence.slice(0, MAX_PROOF_LINES),
-      ...(omitted > 0 ? [`  and ${omitted} more; "check" lists them all`] : []),
-      ...(responsible === undefined ? [] : [`Cause (${responsible.name}): ${responsible.effect}`]),
-    ]
+    const table = evidence.slice(0, MAX_PROOF_LINES)
+    if (omitted > 0) table.push(`  and ${omitted} more; "check" lists them all`)
+    const sentences = responsible === undefined ? [] : [`Cause (${responsible.name}): ${responsible.effect}`]
+    const proof: Proof = { proof: [...table, ...sentences], proofTableLines: table.length }
     this.#proofs.set(verdict, proof)
     return proof
   }
