@@ -69,6 +69,12 @@ export interface KeyReplicas {
   readonly partition?: number
 }
 
+/** An entry of a vector clock that is not the name of its node, such as `n3.2` for n3. */
+export interface ActorAlias {
+  readonly actor: string
+  readonly node: EndpointId
+}
+
 /** One version of a key on one node. */
 export interface StoredVersion {
   /** Null for a tombstone. */
@@ -77,6 +83,8 @@ export interface StoredVersion {
   readonly dot: string
   /** Its vector clock, or that of the node's whole copy if versions have none of their own. */
   readonly clock: string
+  /** The first alias in `dot` and `clock`. */
+  readonly alias?: ActorAlias
   /** Set if `clock` is the version's own. */
   readonly hasOwnClock?: true
   /** Set if the last writer wins: the coordinator's wall clock at the write, which decides instead of `dot` and `clock`. */

@@ -1,5 +1,6 @@
 /** Shortens a node's local value of a key (the response to `peek`), so that it can be sent with every status report. */
-import type { StoredVersion } from '../../protocol/display-types.ts'
+import type { ActorAlias, StoredVersion } from '../../protocol/display-types.ts'
+import { fields, text } from '../../util/schema.ts'
 import type { WatchedKey } from './ipc-messages.ts'
 
 /** No view shows more characters of a value than this. */
@@ -8,6 +9,8 @@ const MAX_VALUE_CHARS = 80
 const MAX_CLOCK_CHARS = 200
 /** The picture has room for no more versions of one node. */
 const MAX_VERSIONS = 6
+
+const isAlias = fields<ActorAlias>({ actor: text, node: text })
 
 /** Converts a `peek` response for the status report. Returns null if the machine stores no keys. */
 export function toWatchedKey(key: string, answer: unknown): WatchedKey | null {
@@ -25,10 +28,20 @@ function newestVersions(versions: readonly unknown[], siblings: unknown): readon
 }
 
 function versionPreview(version: unknown): StoredVersion[] {
-  const { value, dot, clock, from, hasOwnClock, wallMs }: Record<string, unknown> = Object(version)
+  const { value, dot, clock, from, hasOwnClock, wallMs, alias }: Record<string, unknown> = Object(version)
   if (typeof dot !== 'string') return []
   const order: Partial<StoredVersion> = { ...(hasOwnClock === true && { hasOwnClock }), ...(typeof wallMs === 'number' && { wallMs }) }
-  return [{ value: truncate(value), dot, clock: truncate(clock, MAX_CLOCK_CHARS) ?? '', from: from === 'hint' ? 'hint' : 'own', ...order }]
+  const aliased = isAlias(alias) && { alias: alias as ActorAlias }
+  return [
+    {
+      value: truncate(value),
+      dot,
+      clock: truncate(clock, MAX_CLOCK_CHARS) ?? '',
+      from: from === 'hint' ? 'hint' : 'own',
+      ...order,
+      ...aliased,
+    },
+  ]
 }
 
 function truncate(value: unknown, maxChars = MAX_VALUE_CHARS): string | null {

@@ -25,6 +25,12 @@ export function canContinueActor(copy: KeyCopy, dot: Dot, { versions, clockCap }
   return copy.versions.some((version) => isSameDot(version.dot, dot))
 }
 
+/** Returns the node to which `ActorIdAllocator` gave this actor id. */
+export function nodeOfActor(actor: string): EndpointId {
+  const end = actor.indexOf('.')
+  return end < 0 ? actor : actor.slice(0, end)
+}
+
 export class ActorIdAllocator {
   readonly #id: EndpointId
   readonly #lastDots = new Map<string, Dot>()

@@ -1,5 +1,6 @@
 /** Answers the lab's read-only `inspect` queries about a node. Each reply is plain data of at most 64 KB (inspect-reply-types.ts). */
 import { unreachable } from '../../../protocol/assert.ts'
+import type { ActorAlias } from '../../../protocol/display-types.ts'
 import type { EndpointId, InspectQuery } from '../../../protocol/machine.ts'
 import { utf8Length } from '../../../protocol/size-limits.ts'
 import { truncate, truncateForReply } from '../../shared/value-truncation.ts'
@@ -8,8 +9,10 @@ import { formatMembershipHistory } from '../ring/membership-history.ts'
 import type { Ring } from '../ring/ring-types.ts'
 import type { RecordSummary } from '../storage/record-codec.ts'
 import type { InMemoryReplicaStore } from '../storage/replica-store.ts'
+import { nodeOfActor } from '../versions/actor-ids.ts'
+import { byActor } from '../versions/causal-context.ts'
 import { countSiblings, distinctWrites } from '../versions/siblings.ts'
-import type { KeyCopy } from '../versions/version-types.ts'
+import type { Dot, KeyCopy, VectorClock } from '../versions/version-types.ts'
 import { formatClock, formatDot } from './clock-format.ts'
 import { inspectPartitions, rootsPage } from './inspect-partitions.ts'
 import type { DynamoStatus, KeyPeekSummary, RepairsPage } from './inspect-reply-types.ts'
@@ -32,6 +35,8 @@ export interface VersionLine {
   /** The vector clock as text, such as `[(n1,2),(n2,1)]`: the version's own with `versions=classic`, otherwise the whole copy's. */
   readonly clock: string
   readonly hasOwnClock?: true
+  /** The first alias in `dot` and `clock`. */
+  readonly alias?: ActorAlias
   /** With `versions=lww`, the timestamp that decides. */
   readonly wallMs?: number
   readonly from: 'own' | 'hint'
@@ -136,15 +141,28 @@ function formatValues(copy: KeyCopy | null): string | null {
 
 function versionLines(copy: KeyCopy | null, from: VersionLine['from'], isLww: boolean): readonly VersionLine[] {
   if (copy === null) return []
-  return copy.versions.map(({ value, op, dot, clock, wallMs }) => ({
-    value: value === null ? null : truncate(value, 120),
-    op,
-    dot: formatDot(dot),
-    clock: truncate(formatClock(Object.keys(clock).length > 0 ? clock : copy.seen.clock), 500),
-    ...(Object.keys(clock).length > 0 && { hasOwnClock: true }),
-    ...(isLww && { wallMs }),
-    from,
-  }))
+  return copy.versions.map(({ value, op, dot, clock: ownClock, wallMs }) => {
+    const hasOwnClock = Object.keys(ownClock).length > 0
+    const clock = hasOwnClock ? ownClock : copy.seen.clock
+    const alias = firstAlias(dot, clock)
+    return {
+      value: value === null ? null : truncate(value, 120),
+      op,
+      dot: formatDot(dot),
+      clock: truncate(formatClock(clock), 500),
+      ...(hasOwnClock && { hasOwnClock }),
+      ...(alias !== undefined && { alias }),
+      ...(isLww && { wallMs }),
+      from,
+    }
+  })
+}
+
+/** Searches the actors in the order in which they are printed. */
+function firstAlias(dot: Dot, clock: VectorClock): ActorAlias | undefined {
+  const actors = [dot.actor, ...Object.keys(clock).sort(byActor)]
+  const actor = actors.find((one) => one !== nodeOfActor(one))
+  return actor === undefined ? undefined : { actor, node: nodeOfActor(actor) }
 }
 
 function inspectTopic(kernel: NodeKernel, copies: InMemoryReplicaStore, what: string, args: Readonly<Record<string, string>>): unknown {

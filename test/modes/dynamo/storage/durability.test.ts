@@ -3,6 +3,7 @@ import { DynamoNode } from '../../../../src/modes/dynamo/node.ts'
 import { encode } from '../../../../src/protocol/codec.ts'
 import type { Input, Machine } from '../../../../src/protocol/machine.ts'
 import type { NodeMachineOptions } from '../../../../src/protocol/mode.ts'
+import { toWatchedKey } from '../../../../src/runtime/process/key-value-preview.ts'
 import { SLOW } from '../../../quick-tier.ts'
 import { contextOf, DynamoCluster, values } from '../support/dynamo-cluster.ts'
 
@@ -188,6 +189,8 @@ describe('the actor id under which a node issues dots', () => {
     }
     expect(values(cluster.get('n1', key, { r: 3 }))).toEqual(['a', 'b'])
     expect(actors(cluster, 'n1', key)).toEqual(['(n4,1)', '(n4.1.1,1)'])
+    const watched = toWatchedKey(key, cluster.peek('n1', key))
+    expect(watched?.versions?.at(-1)?.alias).toEqual({ actor: 'n4.1.1', node: 'n4' })
   })
 
   /** Scenario: n1 coordinates two writes and loses its disk. A client then writes through it without reading first. */
