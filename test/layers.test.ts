@@ -47,7 +47,7 @@ const LAYERS: readonly (readonly string[])[] = [
   ['loader'],
   ['user-protocol'],
   ['modes/*'],
-  ['models', 'earlier-wording'],
+  ['models'],
   ['application', 'secrets'],
   ['protocol', 'simulated-host'],
   ['util'],
@@ -60,7 +60,7 @@ const BUILT_ON_RAFT = ['sharded', 'shared']
 const SERVER_MODES = ['etcd', 'redis', 'postgres', 'service']
 const MODE_AGNOSTIC = /^(?:sim|checkers|history|lab|language|runner|chaos|workload|runtime)\//
 const PURE =
-  /^(?:util\/(?!io\/)|protocol\/|simulated-host\/(?!clocks)|models\/|earlier-wording\/|modes\/(?!jobs\/task-runner\/|\w+\/process-main\.ts)|user-protocol\/(?!process-main\.ts)|runtime\/node\/|language\/|application\/|secrets\/(?!program-output))/
+  /^(?:util\/(?!io\/)|protocol\/|simulated-host\/(?!clocks)|models\/|modes\/(?!jobs\/task-runner\/|\w+\/process-main\.ts)|user-protocol\/(?!process-main\.ts)|runtime\/node\/|language\/|application\/|secrets\/(?!program-output))/
 const IMPURE = /\bMath\s*(?:\.|\?\.|\[\s*['"])\s*random\b|\{[^}]*\brandom\b[^}]*\}\s*=\s*Math\b|\b(?:Date|performance)\.now\(|'node:/
 
 const sources: Sources = Object.fromEntries(
@@ -173,7 +173,7 @@ function importsOutOfLanguage(all: Sources): string[] {
     .filter(
       ({ from, to }) =>
         from.startsWith('language/') &&
-        !/^(?:language|earlier-wording|modes|models|application|protocol|util)\//.test(to) &&
+        !/^(?:language|modes|models|application|protocol|util)\//.test(to) &&
         from !== 'language/answer-types.ts',
     )
     .map(format)

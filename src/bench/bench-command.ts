@@ -77,9 +77,7 @@ const DEFAULT_BENCHES = BENCH_NAMES.filter((name) => !/^chaos$|-(full|once)$/.te
 
 const formatRatio = (ratio: number): string => ratio.toFixed(2)
 
-export async function runBench(typedNames: readonly string[], print: Print): Promise<number> {
-  // `shim` is the earlier name of `udp-relay`.
-  const names = typedNames.map((name) => (name === 'shim' ? 'udp-relay' : name))
+export async function runBench(names: readonly string[], print: Print): Promise<number> {
   const unknown = names.find((name) => !Object.hasOwn(BENCHES, name))
   if (unknown !== undefined) {
     throw new UsageError(`unknown benchmark ${unknown}; available: ${BENCH_NAMES.join(', ')}`)

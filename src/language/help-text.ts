@@ -71,7 +71,7 @@ function unwrappedHelp(topic: string | null, context: LanguageContext): HelpResu
     }
   if (word === 'settings') return { ok: true, lines: settingsHelp(allSettings(context.mode, modesOf(context))) }
   if (word === 'sets' || word === 'nodesets' || word === 'node sets') return { ok: true, lines: setsHelp(context.mode) }
-  if (spec?.name === 'expect') return { ok: true, lines: expectHelp(spec, withOfferedChecks(context), offersSubject) }
+  if (spec?.name === 'expect') return { ok: true, lines: expectHelp(spec, withOfferedChecks(context)) }
   if (spec !== undefined) return { ok: true, lines: [...commandHelp(spec, context), ...glossaryLinesFor(spec, context)] }
   const group = groupsOf(context).find((item) => item === word || item.replaceAll(' ', '-') === word)
   if (group !== undefined) return { ok: true, lines: groupHelp(group, context) }
@@ -253,16 +253,10 @@ function commandHelp(spec: CommandSpec, context: LanguageContext): string[] {
   return lines
 }
 
-/** Earlier versions listed the subjects and checks of all modes. */
-export function earlierExpectHelp(context: LanguageContext): readonly string[] {
-  const spec = offeredCommandsOf(context).find(({ name }) => name === 'expect')
-  return spec === undefined ? [] : expectHelp(spec, context, () => true).flatMap(wrapHelpLine)
-}
-
-function expectHelp(spec: CommandSpec, context: LanguageContext, isListed: typeof offersSubject): string[] {
+function expectHelp(spec: CommandSpec, context: LanguageContext): string[] {
   const live = liveCheckNames(context.mode)
   const subjects = twoColumns([
-    ...commonSubjectsOf(context.mode).filter(([usage]) => isListed(context.mode, usage)),
+    ...commonSubjectsOf(context.mode).filter(([usage]) => offersSubject(context.mode, usage)),
     ...context.mode.subjects.map((subject) => [subjectUsage(subject), subject.help] as const),
     ...describedChecks(context).map(({ name, help }) => [name, live.includes(name) ? `${help}; retried until it holds` : help] as const),
   ])

@@ -15,7 +15,9 @@ export function parseFence(text: unknown): Fence | null {
 
 export function fenceRejection({ lock, token }: Fence, newestToken: number): string | null {
   if (token === newestToken) return null
-  return token < newestToken ? `${lock} has given out token ${newestToken} since` : `${lock} has not given out token ${token} yet`
+  return token < newestToken
+    ? `${lock} has already issued the newer token ${newestToken}, so this write is rejected`
+    : `${lock} has not issued token ${token} yet, so this write is rejected`
 }
 
 export function describeMalformedFence(text: string): string {

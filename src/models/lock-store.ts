@@ -100,7 +100,7 @@ function refusal(status: 'held' | 'not-held', lock: Lock, atMs: number): StoreRe
 }
 
 function describeRefusal(lock: Lock, atMs: number): string {
-  if (lock.holder === null) return 'nobody holds it'
-  if (atMs < lock.untilMs) return `${lock.holder} has it, token ${lock.token}, for ${formatDuration(lock.untilMs - atMs)} more`
+  if (lock.holder === null) return 'nobody holds the lock'
+  if (atMs < lock.untilMs) return `${lock.holder} holds the lock with token ${lock.token}, for ${formatDuration(lock.untilMs - atMs)} more`
   return `the lease of ${lock.holder} ended ${formatDuration(atMs - lock.untilMs)} ago`
 }

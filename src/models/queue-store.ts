@@ -86,11 +86,16 @@ function completeJob(queue: JobQueue, { value, atMs }: StoreCommand): StoreRespo
   const { id, taken } = parseReceipt(value) ?? { id: 0, taken: 0 }
   const job = queue.job(id)
   const facts = { atMs, job: id }
-  if (job === undefined) return { status: 'no-job', value: null, why: `job ${id} is done already, or never was there`, facts }
-  if (taken > job.taken) return { status: 'old-receipt', value: null, why: `job ${id} was never given out with receipt ${value}`, facts }
+  if (job === undefined) return { status: 'no-job', value: null, why: `job ${id} is already done, or does not exist`, facts }
+  if (taken > job.taken) return { status: 'old-receipt', value: null, why: `job ${id} was never delivered with receipt ${value}`, facts }
   // Accept a completion even after the visibility timeout, unless the job has since been delivered again.
   if (job.taken !== taken)
-    return { status: 'old-receipt', value: null, why: `job ${id} was given out again: receipt ${formatReceipt(job)}`, facts }
+    return {
+      status: 'old-receipt',
+      value: null,
+      why: `job ${id} was delivered again, so only its new receipt is valid: ${formatReceipt(job)}`,
+      facts,
+    }
   queue.remove(id)
   return { status: 'ok', value: null, facts }
 }

@@ -400,7 +400,7 @@ export interface ModeDisplay {
   readonly routineMessages?: readonly RoutineRule[]
   /** Recognises messages that only earlier ones show to be routine. In slow motion, the filter sees all messages in the order of sending. */
   createRoutineFilter?(): MessageFilter
-  /** Which texts come from the user's program, and so are never reworded: those of all replies, or those with the code `failed`. */
+  /** Which texts come from the user's program, and so count as the user's data: those of all replies, or those with the code `failed`. */
   readonly userText?: 'replies' | 'failures'
   /** Plain names for the message types that do not explain themselves. The types cannot change, because saved schedules name them. */
   readonly messageLabels?: ReadonlyMap<string, string>

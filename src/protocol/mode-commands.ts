@@ -85,6 +85,8 @@ interface OperationEffect {
   readonly kind: 'operation'
   /** Whether the operation has no side effects. */
   readonly readOnly?: true
+  /** Set if the result is a report in the mode's own words, and not a stored value. */
+  readonly isReport?: true
   /** Why no final check of the mode judges this operation. Without a reason, a lab that uses such an operation ends as `unknown`. */
   readonly outOfScope?: string
   /** Set if the value is the duration in the option `for=`. */

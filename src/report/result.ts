@@ -31,8 +31,6 @@ export interface CommandResult {
   readonly facts?: ResultFacts
   /** Set if the command only prepares the test, and did not pass: the lab's reason why there is no verdict then. */
   readonly unprepared?: string
-  /** Set if the answer matched only in the wording of an earlier version. `run --update` rewrites such a line. */
-  readonly earlierWording?: true
   /** How many milliseconds later the command started than the lab scheduled with `at`. Zero if it was on time or had no `at`. */
   readonly lateMs: number
   readonly ms: number

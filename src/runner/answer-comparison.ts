@@ -1,48 +1,39 @@
 /** Compares a command's answer with the lines below it in a lab file, and says what the comparison means for the lab. */
 
 import type { LabPort } from '../lab/commands/lab-interface.ts'
-import { executeHelp } from '../lab/commands/session-commands.ts'
-import { report } from '../lab/run/command-outcome.ts'
 import type { Answer } from '../language/answer-types.ts'
 import { formatAnswer } from '../language/answers/answer-format.ts'
-import { expectedLinesOf, matchAnswer, matchesEarlierWording, type PrintedAnswer } from '../language/answers/answer-matching.ts'
+import { expectedLinesOf, matchAnswer, type PrintedAnswer } from '../language/answers/answer-matching.ts'
 import { alternativesOf } from '../language/answers/expected-line.ts'
-import type { ParsedCommand } from '../language/command-ast.ts'
-import { answerFormatOf, innermostCommand, isClientCommand, isDataCommandLine } from '../language/command-classification.ts'
+import { answerFormatOf, innermostCommand, isClientCommand } from '../language/command-classification.ts'
 import { givesVerdict } from '../language/command-effect.ts'
 import { hasCommand } from '../language/commands/command-table.ts'
-import { ALL_COMMANDS, earlierExpectHelp } from '../language/help-text.ts'
 import type { LabStep } from '../language/lab-file/lab-file-types.ts'
 import { parseLine } from '../language/parser/command-parser.ts'
-import { rephraseForDisplay } from '../util/answer-phrases.ts'
-import { quotedStringsIn } from '../util/quoted-text.ts'
 
 export type Comparison = PrintedAnswer &
   (
-    | { readonly outcome: 'match' | 'earlier-wording' }
+    | { readonly outcome: 'match' }
     /** `forgotten-prompt`: an expected line looks like a command, which `--update` must not replace. */
     | { readonly outcome: 'mismatch' | 'forgotten-prompt'; readonly why: string }
   )
 
-export async function compareAnswer(lab: LabPort, step: LabStep, answer: Answer): Promise<Comparison> {
+export function compareAnswer(lab: LabPort, step: LabStep, answer: Answer): Comparison {
   const { expected } = step
   const command = innermostCommand(step.command)
   const lines = formatAnswer(answer, answerFormatOf(command)).map((line) => lab.run.events.redact(line))
   const printed = { answer, lines }
   const [first = ''] = lines
   if (expected.length === 0)
-    return answer.status === 'ok' ? { ...printed, outcome: 'match' } : { ...printed, outcome: 'mismatch', why: rephraseForDisplay(first) }
+    return answer.status === 'ok' ? { ...printed, outcome: 'match' } : { ...printed, outcome: 'mismatch', why: first }
   // A `*` that stands for a program's output must not match its failure.
   if (command.name === 'exec' && answer.status !== 'ok' && !namesStatus(step, answer))
     return { ...printed, outcome: 'mismatch', why: `expected ${expected[0]}, got ${first}` }
-  const accept = (outcome: 'match' | 'earlier-wording'): Comparison => {
-    const why = lab.session.isPlayed ? null : whyHiddenFailure(step, printed)
-    return why === null ? { ...printed, outcome } : { ...printed, outcome: 'mismatch', why }
-  }
   const match = matchAnswer(expected, printed)
-  if (match.ok || matchesWhenMasked(lab, step, printed)) return accept('match')
-  for (const page of [earlierPageOf(lab, command), printed])
-    if (page !== null && (await matchesEarlierWording(expected, page, typedData(lab)))) return accept('earlier-wording')
+  if (match.ok || matchesWhenMasked(lab, step, printed)) {
+    const why = lab.session.isPlayed ? null : whyHiddenFailure(step, printed)
+    return why === null ? { ...printed, outcome: 'match' } : { ...printed, outcome: 'mismatch', why }
+  }
   const why = `expected ${match.expected}, got ${match.actual}`
   const forgotten = expected.find((line) => looksLikeCommand(lab, line, printed))
   if (forgotten !== undefined)
@@ -60,15 +51,6 @@ function matchesWhenMasked({ run: { driver } }: LabPort, { command, expected }: 
   return matchAnswer(masked, printed).ok
 }
 
-/** Earlier versions answered a plain `help` with the page that `help all` shows, and had a longer page for `expect`. */
-function earlierPageOf(lab: LabPort, command: ParsedCommand): PrintedAnswer | null {
-  if (command.name !== 'help') return null
-  const topic = command.topic ?? 'start'
-  if (topic !== 'start' && topic !== 'expect') return null
-  const answer = topic === 'expect' ? report(earlierExpectHelp(lab.language)) : executeHelp(lab, ALL_COMMANDS)
-  return { answer, lines: formatAnswer({ ...answer, ms: 0 }, command.name) }
-}
-
 export function namesStatus({ expected: [first = ''] }: LabStep, { status }: Pick<Answer, 'status'>): boolean {
   return alternativesOf(first).some((pattern) => pattern.startsWith(status))
 }
@@ -84,7 +66,7 @@ function whyHiddenFailure(step: LabStep, { answer, lines: [first = ''] }: Printe
   const worst = answer.verdicts?.filter(({ verdict }) => verdict === answer.verdicts?.[0]?.verdict) ?? []
   const asksForVerdict = worst.some(({ name, verdict }) => step.expected.some((line) => line.includes(`${name}: ${verdict}`)))
   if (asksForStatus || asksForVerdict) return null
-  return `${rephraseForDisplay(first)}; a wildcard does not accept that. If the lab means it, write: ${facts}`
+  return `${first}; a wildcard does not accept that. If the lab means it, write: ${facts}`
 }
 
 /** Whether the step is an `expect` whose expected line names both a pass and a failure, so that it judges nothing. */
@@ -95,14 +77,6 @@ export function acceptsEitherOutcome(step: LabStep): boolean {
 
 function accepts({ command, expected }: LabStep, answer: PrintedAnswer['answer']): boolean {
   return matchAnswer(expected, { answer, lines: formatAnswer({ ...answer, ms: 0 }, innermostCommand(command).name) }).ok
-}
-
-/** The values that the session's commands hold. Reports such as `peek` and `check` repeat them. */
-function typedData({ session }: LabPort): string[] {
-  return session.transcript.flatMap(({ text }) => [
-    ...quotedStringsIn(text),
-    ...(isDataCommandLine(text) ? text.split(/\s+/).slice(2) : []),
-  ])
 }
 
 /** Whether an expected line parses as a command, or begins like one while no line of the answer does. */

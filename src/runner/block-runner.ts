@@ -144,7 +144,7 @@ export class BlockRunner {
       const answer = await lab.execute(step.command, { signal, blocksInput, scripted: true, commandId, line: step.line })
       const timing = { ms: clock.nowMs() - startedMs, lateMs }
       const isCut = signal.aborted
-      const comparison = await compareAnswer(lab, step, answer)
+      const comparison = compareAnswer(lab, step, answer)
       const isUnexpected = comparison.outcome === 'mismatch' && !isCut
       const excuse = isUnexpected ? await excuseOfStep({ run, session, signal, author: 'lab' }, step, answer, startedMs * 1e6) : null
       const result = block.judge(step, comparison, timing, isCut, excuse)

@@ -123,7 +123,6 @@ export class BlockState {
       expected: step.expected.length > 0 ? step.expected.join('\n') : null,
       actual: lines.join('\n'),
       ...(answersWithOutput(command.text) && { summary: summaryOf(answer, lines) }),
-      ...(outcome === 'earlier-wording' && !isRewriting && { earlierWording: true }),
       ...(!passed && { verdicts: answer.verdicts ?? [] }),
       ...((!passed || isVerdict) && answer.facts !== undefined && { facts: answer.facts }),
       ...(isUnprepared && { unprepared }),

@@ -76,8 +76,6 @@ export interface Simulation {
    * bug.
    */
   readonly directedScenarios?: Readonly<Record<string, (bug: string, seed: number) => void>>
-  /** Compares a transcript's expected and actual rows. Default: they must be equal. */
-  transcriptRowsMatch?(expected: readonly string[], actual: readonly string[]): boolean
 }
 
 /** A mode whose simulation is loaded, so that seeds can run synchronously. */

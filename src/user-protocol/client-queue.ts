@@ -37,8 +37,8 @@ export class ClientQueue {
     const isProbe = this.#id === PROBE
     if (!isProbe && !Object.hasOwn(this.#program.operations, f))
       return refuse('unsupported', `${this.#program.name} has no operation ${f}. Add it to operations in define()`)
-    if (isTooLarge(key, value)) return refuse('too-large', 'keys take 256 bytes and values 64 kB')
-    if (this.#waiting.length >= MAX_QUEUED) return refuse('overloaded', 'too many operations wait for this client')
+    if (isTooLarge(key, value)) return refuse('too-large', 'a key is at most 256 bytes, and a value at most 64 kB')
+    if (this.#waiting.length >= MAX_QUEUED) return refuse('overloaded', 'this client has too many pending operations; try again later')
     // Health probes derive `seq` from the wall clock. A counter could repeat: all probes share one client id and the same operation ids,
     // and their incarnation restarts when a run is resumed.
     const seq = isProbe ? Math.floor(wallMs) * 1000 + (id % 1000) : ++this.#seq

@@ -9,9 +9,6 @@ export function quote(text: string): string {
   return `"${escaped}"`
 }
 
-/** Matches a double-quoted string with backslash escapes. */
-const QUOTED = /"(?:[^"\\]|\\.)*"/g
-
 /** Returns the content of a JSON string, or null if `text` is none. */
 export function unquote(text: string): string | null {
   if (!text.startsWith('"') || !text.endsWith('"')) return null
@@ -20,11 +17,6 @@ export function unquote(text: string): string | null {
   } catch {
     return null
   }
-}
-
-/** Returns the contents of the quoted strings in a line. */
-export function quotedStringsIn(line: string): string[] {
-  return (line.match(QUOTED) ?? []).map((text) => unquote(text) ?? text.slice(1, -1))
 }
 
 export interface ValueStyle {

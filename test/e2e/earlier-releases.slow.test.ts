@@ -1,4 +1,4 @@
-/** Runs the command lines of each earlier release on its programs and stored files. See `fixtures/releases/README.md`. */
+/** Opens the stored files of each earlier release with today's build. See `fixtures/releases/README.md`. */
 import { cpSync, mkdirSync, readdirSync, readFileSync, symlinkSync } from 'node:fs'
 import { delimiter, dirname, join } from 'node:path'
 import { execa } from 'execa'
@@ -14,8 +14,6 @@ interface CommandCase {
   readonly exit?: number
   /** Texts that standard output or standard error must contain. */
   readonly prints?: readonly string[]
-  /** A JSON file of the release. The `out.json` that the command writes must have all its fields, with the same types. */
-  readonly fieldsOf?: string
   /** A program beside Node. Without it, the line is skipped. */
   readonly needs?: Program
   /** Set if the line cuts the power of a real server. On another file system, it is skipped. */
@@ -27,8 +25,6 @@ interface CommandCase {
 const RELEASES = join(ROOT, 'test', 'fixtures', 'releases')
 /** The longest line shrinks a run for up to five minutes. */
 const LINE_MS = 600_000
-/** The items of these lists depend on how busy the machine is, so only the lists themselves are compared. */
-const TIMING_DEPENDENT_ITEM = /\.(events|stalls|ribbon)\[\]/
 const releases = readdirSync(RELEASES, { withFileTypes: true }).flatMap((entry) => (entry.isDirectory() ? [entry.name] : []))
 
 /** Copies the files of a release into a project that has today's package installed. */
@@ -41,18 +37,9 @@ function upgradedProject(release: string): string {
   return folder
 }
 
-/** Lists the fields of a JSON value, such as `.suites[].seed: string`. A null says nothing about the type. */
-function fieldsIn(value: unknown, path = ''): string[] {
-  if (TIMING_DEPENDENT_ITEM.test(path)) return []
-  if (value === null) return [path]
-  if (Array.isArray(value)) return [path, `${path}: array`, ...value.flatMap((item) => fieldsIn(item, `${path}[]`))]
-  const inner = typeof value === 'object' ? Object.entries(value).flatMap(([name, item]) => fieldsIn(item, `${path}.${name}`)) : []
-  return [path, `${path}: ${typeof value}`, ...inner]
-}
-
 describe.concurrent.each(releases)('release %s', (release) => {
   const cases: CommandCase[] = parse(readFileSync(join(RELEASES, release, 'commands.yaml'), 'utf8'))
-  for (const { run, exit = 0, prints = [], fieldsOf, needs: program, needsExt4 = false, deep = false } of cases)
+  for (const { run, exit = 0, prints = [], needs: program, needsExt4 = false, deep = false } of cases)
     test(run, { concurrent: false, timeout: LINE_MS, tags: deep ? ['deep'] : [], skip: needsExt4 && !isOnExt4() }, async (context) => {
       if (program !== undefined) needs(program, context)
       const cwd = upgradedProject(release)
@@ -67,9 +54,5 @@ describe.concurrent.each(releases)('release %s', (release) => {
       })
       expect(exitCode, all).toBe(exit)
       for (const text of prints) expect(all).toContain(text)
-      if (fieldsOf === undefined) return
-      const readFields = (file: string): string[] => fieldsIn(JSON.parse(readFileSync(join(cwd, file), 'utf8')))
-      const today = readFields('out.json')
-      expect(readFields(fieldsOf).filter((field) => !today.includes(field))).toEqual([])
     })
 })

@@ -62,7 +62,7 @@ test('a lab that quotes "nodes" without the term still passes', async () => {
 
 test('a failed claim does not read as an expected failure', async () => {
   const { out } = await runLab(['> put a 1', '> expect leaders = 7 within 100ms'])
-  expect(out).toMatch(/actual +fail: expected leaders = 7/)
+  expect(out).toMatch(/actual +fail expected: leaders = 7/)
   expect(out).not.toContain('fail expected')
 })
 

@@ -24,7 +24,6 @@ export const TESTS_OF = {
   'src/dashboard': [],
   'src/debugger': ['tui'],
   'src/drivers': ['own-service', 'cli/chaos', 'cli/failover', 'maelstrom', 'chaos/minimise/minimise-service'],
-  'src/earlier-wording': ['simulated/earlier-reports', 'earlier-releases'],
   'src/events': ['tui', 'report', 'browser-lab', 'dashboard', 'replay'],
   'src/explore': [],
   'src/history': ['checkers', 'earlier-releases'],

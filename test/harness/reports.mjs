@@ -85,11 +85,13 @@ export function readLabs({ suites }, isSimulated) {
     }
     if (!isSimulated) result.durations.push({ file, ms })
     result.passed.push(...cases.filter((each) => each.status === 'passed').map(({ line, heading }) => `${file}:${line} ${heading}`))
-    const outdated = cases.flatMap(({ commands }) => commands).filter(({ earlierWording }) => earlierWording)
-    if (status === 'passed' && outdated.length === 0) continue
-    const reasons = [...reasonsOf(suite), ...outdated.map(({ line }) => `line ${line} quotes earlier wording`)]
-    const list = isStalled(suite) && outdated.length === 0 ? result.stalled : result.failures
-    list.push({ name: `${name}, seed ${seed}`, cause: reasons.join('\n'), again: reproduce.replace(/^splitbrain/, 'npm start --') })
+    if (status === 'passed') continue
+    const list = isStalled(suite) ? result.stalled : result.failures
+    list.push({
+      name: `${name}, seed ${seed}`,
+      cause: reasonsOf(suite).join('\n'),
+      again: reproduce.replace(/^splitbrain/, 'npm start --'),
+    })
   }
   return result
 }

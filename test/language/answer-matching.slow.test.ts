@@ -34,16 +34,16 @@ describe('an expected answer', () => {
     expect(matchAnswer(['a'], prose(['a', 'b']))).toEqual({ ok: false, expected: '(no more lines)', actual: 'b' })
   })
 
-  it('does not backtrack without bound, within a line or over lines', async () => {
+  it('does not backtrack without bound, within a line or over lines', () => {
     expect(matchAnswer([`${'*a'.repeat(2000)}b`], stored('a'.repeat(20_000))).ok).toBe(false)
     const lines = Array.from({ length: 1000 }, (_, at) => `line ${at}`)
-    expect(await accepts([...Array(200).fill('*'), 'no such line'], lines)).toBe(false)
-    expect(await accepts([...Array(200).fill('*'), 'line 999'], lines)).toBe(true)
+    expect(accepts([...Array(200).fill('*'), 'no such line'], lines)).toBe(false)
+    expect(accepts([...Array(200).fill('*'), 'line 999'], lines)).toBe(true)
   })
 
-  it('matches lines as a regular expression does', async () => {
+  it('matches lines as a regular expression does', () => {
     const lines = (...words: string[]) => fc.array(fc.constantFrom(...words), { minLength: 1, maxLength: 7 })
-    await fc.assert(
+    fc.assert(
       fc.property(lines('a', 'b', '*'), lines('a', 'b'), (expected, actual) => {
         const reference = new RegExp(`^${expected.join('').replaceAll('*', '.+')}$`)
         expect(matchAnswer(expected, prose(actual)).ok).toBe(reference.test(actual.join('')))
@@ -107,8 +107,8 @@ describe('a status and a code', () => {
     [['exactly "fail no-leader: any sentence"'], noLeader, false],
     [['unknown user'], stored('unknown user'), true],
     [['refused'], stored('refused'), true],
-  ])('%j, case %#', async (expected, answer, ok) => {
-    expect(await accepts(expected, answer)).toBe(ok)
+  ])('%j, case %#', (expected, answer, ok) => {
+    expect(accepts(expected, answer)).toBe(ok)
   })
 })
 
@@ -151,34 +151,34 @@ describe('a value', () => {
   it.each([
     ['get', (value: string) => stored(value)],
     ['append', (value: string) => printed('append', { status: 'ok', value })],
-  ])('of %s matches its own expected line, and never that of another value', async (_, answerOf) => {
-    await fc.assert(
-      fc.property(pair, async ([a, b]) => {
+  ])('of %s matches its own expected line, and never that of another value', (_, answerOf) => {
+    fc.assert(
+      fc.property(pair, ([a, b]) => {
         for (const [one, other] of [
           [a, b],
           [b, a],
         ]) {
-          expect(await accepts(expectedLinesOf(answerOf(one)), answerOf(other))).toBe(a === b)
+          expect(accepts(expectedLinesOf(answerOf(one)), answerOf(other))).toBe(a === b)
           const either = eitherOf([expectedLinesOf(answerOf(one))[0], 'something else'])
-          expect(await accepts([either], answerOf(other))).toBe(a === b)
-          expect(await accepts([either], answerOf(one))).toBe(true)
+          expect(accepts([either], answerOf(other))).toBe(a === b)
+          expect(accepts([either], answerOf(one))).toBe(true)
         }
       }),
       { numRuns: 4000 },
     )
   })
 
-  it('differs from an absent value, and from siblings', async () => {
+  it('differs from an absent value, and from siblings', () => {
     const inDynamo = (value: string, siblings?: string[]) => printed('get', { status: 'ok', value, context: 'x', siblings })
-    expect(await accepts(['none'], stored('none'))).toBe(false)
-    expect(await accepts(['a | b'], inDynamo('a | b', ['b', 'a']))).toBe(true)
-    expect(await accepts(['a | b'], inDynamo('a | b'))).toBe(false)
-    expect(await accepts(['a | b'], stored('a | b'))).toBe(true)
+    expect(accepts(['none'], stored('none'))).toBe(false)
+    expect(accepts(['a | b'], inDynamo('a | b', ['b', 'a']))).toBe(true)
+    expect(accepts(['a | b'], inDynamo('a | b'))).toBe(false)
+    expect(accepts(['a | b'], stored('a | b'))).toBe(true)
   })
 
-  it('with blanks at an end is shown in quotes', async () => {
+  it('with blanks at an end is shown in quotes', () => {
     expect(matchAnswer(['Oslo'], stored('Oslo  '))).toEqual({ ok: false, expected: 'Oslo', actual: '"Oslo  "' })
-    expect(await accepts(['Oslo*'], stored('Oslo  '))).toBe(true)
-    expect(await accepts(['Oslo'], printed('mode-data', { status: 'ok', value: 'Oslo ' }))).toBe(false)
+    expect(accepts(['Oslo*'], stored('Oslo  '))).toBe(true)
+    expect(accepts(['Oslo'], printed('mode-data', { status: 'ok', value: 'Oslo ' }))).toBe(false)
   })
 })

@@ -1,6 +1,6 @@
 /** Builds answers for the tests of matching. */
 import { formatAnswer } from '../../src/language/answers/answer-format.ts'
-import { matchAnswer, matchesEarlierWording, type PrintedAnswer } from '../../src/language/answers/answer-matching.ts'
+import { matchAnswer, type PrintedAnswer } from '../../src/language/answers/answer-matching.ts'
 
 export function printed(command: string, answer: PrintedAnswer['answer']): PrintedAnswer {
   return { answer, lines: formatAnswer({ ...answer, ms: 0 }, command) }
@@ -14,8 +14,7 @@ export function prose(lines: readonly string[]): PrintedAnswer {
   return { answer: status === undefined ? { status: 'ok', value: lines.join('\n'), isReport: true } : { status, code }, lines }
 }
 
-/** Whether a lab that expects these lines passes, in today's wording or an earlier one. */
-export async function accepts(expected: readonly string[], answer: PrintedAnswer | readonly string[], data: readonly string[] = []) {
-  const actual = 'lines' in answer ? answer : prose(answer)
-  return matchAnswer(expected, actual).ok || (await matchesEarlierWording(expected, actual, data))
+/** Whether a lab that expects these lines passes. */
+export function accepts(expected: readonly string[], answer: PrintedAnswer | readonly string[]): boolean {
+  return matchAnswer(expected, 'lines' in answer ? answer : prose(answer)).ok
 }

@@ -15,10 +15,13 @@ function ask(atMs: number, client: string, f: string, key: string, value: string
 describe('a lock', () => {
   test('has one holder until its lease expires, and a new fencing token for each holder', () => {
     expect(ask(0, 'c1', 'lock', 'printer', '5s')).toMatchObject({ status: 'ok', value: 'token 1', facts: { token: 1, untilMs: 5_000 } })
-    const held = { status: 'held', why: 'c1 has it, token 1, for 1ms more' }
+    const held = { status: 'held', why: 'c1 holds the lock with token 1, for 1ms more' }
     expect(ask(4_999, 'c2', 'lock', 'printer', '5s')).toMatchObject(held)
     expect(ask(5_000, 'c2', 'lock', 'printer', '5s')).toMatchObject({ value: 'token 2', facts: { holder: 'c2', untilMs: 10_000 } })
-    expect(ask(5_001, 'c1', 'renew', 'printer', '5s')).toMatchObject({ status: 'not-held', why: 'c2 has it, token 2, for 4.999s more' })
+    expect(ask(5_001, 'c1', 'renew', 'printer', '5s')).toMatchObject({
+      status: 'not-held',
+      why: 'c2 holds the lock with token 2, for 4.999s more',
+    })
     expect(ask(5_001, 'c1', 'lock', 'paper', '5s')).toMatchObject({ value: 'token 1' })
   })
 
@@ -29,7 +32,7 @@ describe('a lock', () => {
     expect(ask(8_000, 'c3', 'holder', 'printer')).toMatchObject({ value: 'c1, token 1, for 1s more' })
     expect(ask(8_000, 'c1', 'unlock', 'printer')).toMatchObject({ status: 'ok', value: null })
     expect(ask(8_000, 'c3', 'holder', 'printer')).toMatchObject({ value: 'none', facts: { token: 1 } })
-    expect(ask(8_000, 'c1', 'unlock', 'printer')).toMatchObject({ status: 'not-held', why: 'nobody holds it' })
+    expect(ask(8_000, 'c1', 'unlock', 'printer')).toMatchObject({ status: 'not-held', why: 'nobody holds the lock' })
     expect(ask(8_000, 'c2', 'lock', 'printer', '1s')).toMatchObject({ value: 'token 2' })
     expect(ask(9_500, 'c2', 'renew', 'printer', '1s')).toMatchObject({ status: 'not-held', why: 'the lease of c2 ended 500ms ago' })
   })
@@ -62,10 +65,12 @@ describe('a lock', () => {
     ] as const) {
       expect(ask(6_000, 'c1', f, 'file', value, 'printer:1')).toMatchObject({
         status: 'old-token',
-        why: 'printer has given out token 2 since',
+        why: 'printer has already issued the newer token 2, so this write is rejected',
       })
     }
-    expect(ask(6_000, 'c1', 'put', 'file', 'x', 'printer:3')).toMatchObject({ why: 'printer has not given out token 3 yet' })
+    expect(ask(6_000, 'c1', 'put', 'file', 'x', 'printer:3')).toMatchObject({
+      why: 'printer has not issued token 3 yet, so this write is rejected',
+    })
     expect(store.read('file')).toBe('first page')
   })
 })
@@ -83,8 +88,11 @@ describe('a queue', () => {
     expect(ask(5, 'c1', 'done', 'jobs', '1.1')).toMatchObject({ status: 'ok', value: null })
     expect(ask(6, 'c1', 'done', 'jobs', '1.1')).toMatchObject({ status: 'no-job' })
     expect(ask(1_003, 'c3', 'take', 'jobs', '5s')).toMatchObject({ value: 'receipt 2.2: resize 8' })
-    expect(ask(1_004, 'c2', 'done', 'jobs', '2.1')).toMatchObject({ status: 'old-receipt', why: 'job 2 was given out again: receipt 2.2' })
-    expect(ask(1_004, 'c2', 'done', 'jobs', '2.9')).toMatchObject({ why: 'job 2 was never given out with receipt 2.9' })
+    expect(ask(1_004, 'c2', 'done', 'jobs', '2.1')).toMatchObject({
+      status: 'old-receipt',
+      why: 'job 2 was delivered again, so only its new receipt is valid: 2.2',
+    })
+    expect(ask(1_004, 'c2', 'done', 'jobs', '2.9')).toMatchObject({ why: 'job 2 was never delivered with receipt 2.9' })
     expect(ask(1_005, 'c3', 'done', 'jobs', '2.2')).toMatchObject({ status: 'ok' })
   })
 

@@ -11,7 +11,7 @@ import { indexPage } from '../../src/report/page/index-page.ts'
 import type { RunResult, SuiteResult } from '../../src/report/result.ts'
 import { joinRuns, parseRunResult } from '../../src/report/result-merge.ts'
 import type { LabWarning } from '../../src/report/warning.ts'
-import { block, failedBlock, run, suite } from './result-fixtures.ts'
+import { failedBlock, run, suite } from './result-fixtures.ts'
 
 const inLab: LabWarning = { code: 'fault-never-struck', message: 'never <struck>', file: 'labs/raft.md', line: 14 }
 const ofRun: LabWarning = { code: 'nothing-judged', message: 'no rule judged anything' }
@@ -79,11 +79,4 @@ test('many faults fit one line, which counts those that it does not name', () =>
   const line = describeExercised({ faults, succeeded: { before: 0, during: 5, after: 6 } })
   expect(line).toContain(' 74 ')
   expect(line).not.toContain('n4')
-})
-
-test('earlier wording gets a note with its line, and no warning', () => {
-  const commands = block().commands.map((command) => ({ ...command, earlierWording: true as const }))
-  const lab = suite({ strict: true, cases: [block({ commands })] })
-  expect(progressLines({ type: 'suite-end', result: lab }, 1)).toContainEqual(expect.stringMatching(/note: .* 13 .*--update/))
-  expect(exitOfRun(run(lab))).toBe(0)
 })

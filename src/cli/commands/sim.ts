@@ -58,8 +58,7 @@ async function runSim(context: CliContext, sim: Command, { settings, loadedMode,
     sim.error(
       `error: --for starts a search, which cannot be combined with ${sim.options.find((option) => option.attributeName() === conflict)?.long}`,
     )
-  const note = (text: string): void => printLine(context.stderr, `note: ${text}`)
-  if (transcript !== undefined) return runTranscriptCommand(transcript, (name) => loadSimulatedMode(name, dirname(transcript)), print, note)
+  if (transcript !== undefined) return runTranscriptCommand(transcript, (name) => loadSimulatedMode(name, dirname(transcript)), print)
   const saving = {
     print,
     onSummary,

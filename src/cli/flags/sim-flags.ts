@@ -76,7 +76,6 @@ export function addSimFlags(command: Command): void {
     )
     .option('--transcript <file>', 'run a transcript of commands, and report where the output differs')
     .option('--all-bugs', `run every deliberate bug until a rule catches it (seeds ${ALL_BUGS_SEEDS} by default)`)
-    .addOption(new Option('--mutants', 'the earlier name of --all-bugs').implies({ allBugs: true }))
   addStrictFlags(command)
 }
 
@@ -85,7 +84,7 @@ export function excludedSimFlags(argv: readonly string[]): string[] {
   const has = (...flags: string[]): boolean => flags.some((flag) => flagValue(flag, argv) !== null)
   const [first, last] = parseSeedRange(flagValue('--seeds', argv) ?? flagValue('--seed', argv) ?? '') ?? []
   const isRange = first !== last
-  const runsAllBugs = has('--all-bugs', '--mutants')
+  const runsAllBugs = has('--all-bugs')
   const excluded: string[] = []
   if (runsAllBugs || has('--seeds', '--seed', '--stage', '--for')) excluded.push('--schedule')
   if (runsAllBugs || isRange || has('--trace', '--coverage', '--scenario')) excluded.push('--for')

@@ -3,7 +3,6 @@ import { formatTimeLeft } from '../../events/fault-timers.ts'
 import { ruleTitle } from '../../events/rule-titles.ts'
 import type { AttachHello, DashboardScene } from '../../lab/attach/attach-protocol.ts'
 import { isNode } from '../../protocol/endpoint-ids.ts'
-import { DEFAULT_LEADER_LABELS } from '../../protocol/leader-labels.ts'
 import type { HealthState } from '../../protocol/mode.ts'
 import { formatElapsed } from '../../tui/draw/time-format.ts'
 import { healthBadge } from '../../tui/panes/health-badge.ts'
@@ -33,7 +32,7 @@ export function titleRows(view: TitleView, columns: number, style: Style): reado
   const name: StyledRow = [span('splitbrain top', 'bold'), span(scene === null ? '' : `  ${describeCluster(scene, hello, style)}`)]
   const paused = view.paused ? [span(' paused ', 'reverse'), span(' ')] : []
   const end = [...paused, ...labTimeSpans(scene?.speed, scene?.pace, style), span(lab, 'dim')]
-  const verdicts = scene?.verdict === undefined ? [] : verdictBadges(scene.verdict, null, style)
+  const verdicts = scene === null ? [] : verdictBadges(scene.verdict, null, style)
   const [health, leader] = [healthSpans(view, style), scene === null ? [] : [span(leaderText(scene, style), 'bold')]]
   const ends = verdicts.map((verdict) => [...verdict, span('   '), ...leader])
   const healthEnd = [...ends, ...verdicts].find((row) => rowWidth([...health, ...row]) < columns) ?? verdicts.at(-1) ?? leader
@@ -60,7 +59,7 @@ function countdownSpans(scene: DashboardScene): StyledRow {
 
 /** Returns the broken rule that takes the place of the faults in the title. */
 function brokenRuleOf({ broken, verdict }: DashboardScene): DashboardScene['broken'][number] | undefined {
-  return verdict?.state === 'broken' && !verdict.isPromised ? undefined : broken[0]
+  return verdict.state === 'broken' && !verdict.isPromised ? undefined : broken[0]
 }
 
 function describeCluster({ mode, nodes, tolerates, seed, bug, block }: DashboardScene, hello: AttachHello | null, style: Style): string {
@@ -94,7 +93,7 @@ export function formatNodeCount({ nodes }: Pick<DashboardScene, 'nodes'>): strin
   return plural(servers, 'node')
 }
 
-function leaderText({ leader, term, leaderLabels = DEFAULT_LEADER_LABELS, facts }: DashboardScene, style: Style): string {
+function leaderText({ leader, term, leaderLabels, facts }: DashboardScene, style: Style): string {
   if (term !== null) return printable(leaderAndTerm({ leader, term, leaderLabels }).join(', '))
   return (facts ?? []).map(({ name, value }) => `${printable(name)} ${printable(value)}`).join(` ${dot(style)} `)
 }

@@ -8,8 +8,8 @@ import type { VerdictSummary } from '../../events/history-verdicts.ts'
 import type { OpenHealthInterval, Scene, SceneFaultMark, ThroughputPoint } from '../../events/scene/scene.ts'
 import type { HealthState } from '../../protocol/mode.ts'
 
-/** Increment the version when a field changes its name or meaning. Adding a field needs no new version. */
-export const ATTACH_PROTOCOL_VERSION = 2
+/** Increment the version when a field changes its name or meaning, or when the dashboard requires a new field. */
+export const ATTACH_PROTOCOL_VERSION = 3
 export const SNAPSHOT_EVERY_MS = 500
 /** Size limit of a snapshot. The oldest entries of each list are dropped to fit. */
 export const MAX_SNAPSHOT_BYTES = 64 * 1024
@@ -42,8 +42,8 @@ export interface DashboardScene
     Scene,
     'nowNs' | 'mode' | 'seed' | 'bug' | 'tolerates' | 'leader' | 'term' | 'facts' | 'observed' | 'predicted' | 'faultCount' | 'block'
   > {
-  /** The mode's names for leader and term. Labs of earlier versions omit the field. */
-  readonly leaderLabels?: Scene['leaderLabels']
+  /** The mode's names for leader and term. */
+  readonly leaderLabels: Scene['leaderLabels']
   readonly nodes: readonly Omit<SampledStatusRow, 'strip'>[]
   readonly faults: readonly string[]
   readonly moreFaults: number
@@ -59,8 +59,8 @@ export interface DashboardScene
   readonly rates: readonly (readonly [type: string, perSecond: number])[]
   readonly log: readonly FaultLogLine[]
   readonly broken: readonly { readonly name: string; readonly why: string }[]
-  /** The verdict on the history. Labs of earlier versions omit the field. */
-  readonly verdict?: VerdictSummary
+  /** The verdict on the history. */
+  readonly verdict: VerdictSummary
   readonly rules: number
   /** Number of monitored invariants that have no verdict yet. */
   readonly unjudged: number

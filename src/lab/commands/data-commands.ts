@@ -3,7 +3,6 @@
 import { isOutageCode } from '../../cluster/health/operation-evidence.ts'
 import type { OperationRequest } from '../../history/event-types.ts'
 import { UPDATE_COMMANDS } from '../../language/answers/answer-format.ts'
-import { displayedReason, displayedValue, quotesUserCode, type ReplySource } from '../../language/answers/failure-reason-rewording.ts'
 import type { DataCommand, DataOptions, ParsedCommand } from '../../language/command-ast.ts'
 import { typedNameOf } from '../../language/command-classification.ts'
 import { toKeyAndValue } from '../../language/commands/mode-command-syntax.ts'
@@ -14,6 +13,7 @@ import { ABANDONED } from '../../protocol/abandoned-result.ts'
 import { helperKindOf } from '../../protocol/helper-process-kinds.ts'
 import type { EndpointId, OperationResult } from '../../protocol/machine.ts'
 import { findModeCommand, type StructuredCommand } from '../../protocol/mode-commands.ts'
+import { quotesUserCode, type ReplySource } from '../../protocol/reply-source.ts'
 import { DEFAULT_OPERATION_TIMEOUT_MS } from '../../protocol/time.ts'
 import { type JsonObject, parseExact } from '../../util/exact-json.ts'
 import { formatDuration } from '../../util/units.ts'
@@ -54,6 +54,7 @@ export async function executeData(
     ...(typed !== undefined && UPDATE_COMMANDS.includes(operation.f) && { verbatim: true }),
   }
   if (result.outcome !== 'ok') return outcome
+  if (spec?.isReport === true) return { ...outcome, isReport: true }
   const advice = adviceOnSiblings(scope.run, command, result)
   if (advice !== null) return { ...outcome, advice }
   if (command.name === 'mode-data' && command.effect === 'write') {
@@ -200,16 +201,14 @@ function outcomeOf(
   const { siblings, note, context, facts } = result
   const details = {
     ...(result.node === undefined ? {} : { node: result.node }),
-    ...(note === undefined ? {} : { note: displayedReason(mode, note) }),
+    ...(note === undefined ? {} : { note }),
     ...(context === undefined ? {} : { context }),
     ...(facts === undefined ? {} : { facts }),
   }
   const failure = failureOutcome(mode, result, timeoutMs, mayHappen(command, isReadOnly))
   if (failure !== null) return { ...failure, ...details }
   if (WITHOUT_VALUE.includes(command.name) || result.value === undefined) return { ...ok(), ...details }
-  const shown = displayedValue(mode, typedNameOf(command), result.value)
-  // Only a value in the lab's own words is ever reworded for display.
-  return { ...value(shown), ...details, ...(shown !== result.value && { isReport: true }), ...(siblings !== undefined && { siblings }) }
+  return { ...value(result.value), ...details, ...(siblings !== undefined && { siblings }) }
 }
 
 /**
@@ -230,10 +229,9 @@ export function failureOutcome(mode: ReplySource, result: OperationResult, timeo
     const { why: given } = result
     return { ...unknown(code, `${given ?? 'the protocol gave up'}${mayHappen}`), ...(given !== undefined && { quotes: [given] }) }
   }
-  // The reason of a failed cas quotes the stored value, which must not be reworded.
+  // The reason of a failed cas quotes the stored value, which is the user's data.
   if (was !== undefined) return { ...unsuccessful(code, why), ...(was !== null && { quotes: [was] }) }
-  const reason = displayedReason(mode, why, code)
-  return { ...unsuccessful(code, reason), ...(reason === why && quotesUserCode(mode, code) && { quotes: [why] }) }
+  return { ...unsuccessful(code, why), ...(quotesUserCode(mode, code) && { quotes: [why] }) }
 }
 
 function mayHappen(command: DataCommand, isReadOnly: boolean): string {

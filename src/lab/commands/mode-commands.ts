@@ -1,9 +1,9 @@
 /** Executes a mode's commands, other than its data operations. */
 
-import { type ReplySource, runsUserCode } from '../../language/answers/failure-reason-rewording.ts'
 import type { ModeCommand } from '../../language/command-ast.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import { type ActionResult, findModeCommand } from '../../protocol/mode-commands.ts'
+import { type ReplySource, runsUserCode } from '../../protocol/reply-source.ts'
 import type { JsonObject } from '../../util/exact-json.ts'
 import { perComputer } from '../../util/per-computer.ts'
 import { abortableDelay, type CommandScope, resolveArguments, resolveOneNode } from '../context/command-context.ts'

@@ -3,7 +3,6 @@
 import { isServedBy } from '../../checkers/availability.ts'
 import { isSyntheticAt } from '../../history/earlier-run-writes.ts'
 import type { EventColumns } from '../../history/event-columns.ts'
-import { displayedReason } from '../../language/answers/failure-reason-rewording.ts'
 import { isUserClient } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { Mode } from '../../protocol/mode.ts'
@@ -40,8 +39,7 @@ export function requestsOfUser(mode: Mode, log: readonly LoggedRequest[], nowNs:
     const { outcome, code, endNs, why, waitsFor, note } = result
     const isAnswer = code !== undefined && mode.data?.answerCodes?.includes(code) === true
     const isServed = isServedBy({ type: outcome, error: code, served: isAnswer })
-    const said = outcome === 'ok' ? note : code === 'timeout' ? waitsFor : why
-    const remark = said === undefined || result.was !== undefined ? said : displayedReason(mode, said, code)
+    const remark = outcome === 'ok' ? note : code === 'timeout' ? waitsFor : why
     return [{ ...asked, beginNs, endNs, outcome, isServed, code, remark }]
   })
 }

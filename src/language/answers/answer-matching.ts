@@ -31,24 +31,6 @@ export function matchAnswer(expected: readonly string[], printed: PrintedAnswer)
   return mismatch(expected[line] ?? NO_MORE_LINES, printed.lines[line] ?? NO_MORE_LINES)
 }
 
-/** Whether the lines match what an earlier version printed. `data` is what the user has typed, which a report may repeat. */
-export async function matchesEarlierWording(
-  expected: readonly string[],
-  printed: PrintedAnswer,
-  data: readonly string[],
-): Promise<boolean> {
-  const { answer, lines } = printed
-  if (isData(answer)) return false
-  const { earlierForms } = await import('../../earlier-wording/earlier-forms.ts')
-  const quotes = (answer.quotes ?? []).flatMap((text) => text.split('\n'))
-  const collapse = (text: string): string => text.replace(/ +/g, ' ')
-  for (const form of earlierForms({ kind: 'answer', lines, data: [...data, ...quotes] })) {
-    const spaced = form.ignoresSpacing ? (texts: readonly string[]) => texts.map(collapse) : (texts: readonly string[]) => texts
-    if (linesMatch(spaced(expected), withHead(form.lines.map(spaced), headOf(printed)))) return true
-  }
-  return false
-}
-
 /** Returns the expected lines that `save` and `run --update` write: a status and a code, or data. Only a report is quoted in words. */
 export function expectedLinesOf(printed: PrintedAnswer): string[] {
   const { answer, lines } = printed

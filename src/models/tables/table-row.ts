@@ -60,8 +60,8 @@ export function fragmentsForRow({ columns, rangeColumn, fragments }: FragmentedT
   return fragments.filter((fragment) => fragmentAccepts(fragment, kind, row.get(rangeColumn) ?? null))
 }
 
-/** Formats an error such as `users is cut by account, and Gold is in none of its ranges: Normal, Premium, null`. */
+/** Formats an error such as `users is split by the column account, but Gold is in none of its ranges: Normal, Premium, null`. */
 export function formatNoFragmentError({ name, rangeColumn, fragments }: FragmentedTable, row: TableRow): string {
   const ranges = fragments.map((fragment) => fragment.name).join(', ')
-  return `${name} is cut by ${rangeColumn}, and ${formatFieldValue(row.get(rangeColumn ?? '') ?? null)} is in none of its ranges: ${ranges}`
+  return `${name} is split by the column ${rangeColumn}, but ${formatFieldValue(row.get(rangeColumn ?? '') ?? null)} is in none of its ranges: ${ranges}`
 }

@@ -25,9 +25,13 @@ function write(me: Replica, op: Op): void {
   const { tentative } = me.disk
   const share = Math.floor(MAX_TENTATIVE / me.nodes.length)
   if (op.f === 'cancel' && hourOf(fullView, title) === null && !fullView.rejected.includes(title))
-    me.fail(op, 'no-meeting', `${me.id} knows no meeting ${title}. See its calendar: calendar via=${me.id}`)
+    me.fail(op, 'no-meeting', `${me.id} does not know a meeting named ${title}. To see its calendar, type: calendar via=${me.id}`)
   else if (tentative.length >= share && tentative.filter(({ server }) => server === me.id).length >= share)
-    me.fail(op, 'log-full', `${me.id} has ${share} tentative writes of its own. Commit them: meet ${me.id} ${PRIMARY}`)
+    me.fail(
+      op,
+      'log-full',
+      `${me.id} has ${share} tentative writes of its own, which is the limit. To commit them, type: meet ${me.id} ${PRIMARY}`,
+    )
   else me.ok(op, accept(me, title, op.f === 'book' ? [...(op.args.hours as number[])] : []))
 }
 

@@ -27,8 +27,9 @@ export const wallet = p.role(state, {
     Object.assign(memory, { node, isAnswered: true })
     if (op.f === 'balance') return me.ok(op, balance)
     const [from, to, amount] = [String(op.args.from), String(op.args.to), Number(op.args.amount)]
-    if (sum(inputs) < amount) return me.fail(op, 'no-funds', `${from} can spend ${sum(inputs)}, not ${amount}, as far as ${node} knows`)
-    if (isPoolFull) return me.fail(op, 'overloaded', `the pool of ${node} is full. Wait for a block`)
+    if (sum(inputs) < amount)
+      return me.fail(op, 'no-funds', `${from} can spend only ${sum(inputs)} according to ${node}, but the payment needs ${amount}`)
+    if (isPoolFull) return me.fail(op, 'overloaded', `the pool of unconfirmed payments on ${node} is full. Try again after the next block`)
     // A signed payment may get into a block at any later time, so from here on the operation can time out but never fail.
     memory.payment = signPayment({ from, to, amount, inputs, memo: id }, (text) => me.sign(text, from))
     ask(me, op)

@@ -80,9 +80,13 @@ function submit(me: Master, op: Op): Result {
   if (old !== undefined) {
     // §4: a submission is idempotent, so a client without an answer can simply repeat it.
     if (old.tasks === tasks && old.cores === cores && old.priority === priority) return done('already submitted')
-    return refusal('exists', `a different job is named ${op.key}. Withdraw it first, or choose another name`)
+    return refusal(
+      'exists',
+      `a different job named ${op.key} already exists. Remove it with the command "withdraw", or choose another name`,
+    )
   }
-  if (me.disk.jobs.length >= MAX_JOBS) return refusal('too-many-jobs', `the cell holds ${MAX_JOBS} jobs. Withdraw one first`)
+  if (me.disk.jobs.length >= MAX_JOBS)
+    return refusal('too-many-jobs', `the limit of ${MAX_JOBS} jobs is reached. Remove a job with the command "withdraw"`)
   me.disk.jobs.push({ name: op.key, tasks, cores, priority })
   scheduleAndPoll(me)
   return { ok: true, value: null }
@@ -90,7 +94,7 @@ function submit(me: Master, op: Op): Result {
 
 function withdraw(me: Master, op: Op): Result {
   const job = findJob(me, op.key)
-  if (job === undefined) return refusal('no-job', `there is no job ${op.key}. The command jobs lists them`)
+  if (job === undefined) return refusal('no-job', `there is no job ${op.key}. To list the jobs, type: jobs`)
   for (const task of tasksOf(job)) revoke(me, task)
   me.disk.jobs = me.disk.jobs.filter(({ name }) => name !== op.key)
   me.disk.withdrawn = [...new Set([op.key, ...(me.disk.withdrawn ?? [])])].slice(0, MAX_WITHDRAWN_NAMES)
@@ -127,7 +131,8 @@ export const master = p.role(masterState, {
     if (op.f === 'submit') me.reply(op, submit(me, op))
     else if (op.f === 'withdraw') me.reply(op, withdraw(me, op))
     else if (op.f === 'abandon') me.reply(op, abandonMachine(me, op))
-    else if (machinesWith(me, 'up').length === 0) me.fail(op, 'no-machine', 'no machine answers the master')
+    else if (machinesWith(me, 'up').length === 0)
+      me.fail(op, 'no-machine', 'the master cannot reach any machine. To undo the faults, type: recover')
     else
       me.ok(
         op,

@@ -86,7 +86,7 @@ function finish(me: Node, { purpose, key, path }: Lookup, owner: Peer): void {
 
 export function abandon(me: Node, id: string): void {
   const { purpose, key } = me.memory.lookups[id] as Lookup
-  if ('op' in purpose) me.fail(purpose.op, 'no-route', `${me.id} found no path to key ${key}. See: ring`)
+  if ('op' in purpose) me.fail(purpose.op, 'no-route', `${me.id} could not find the owner of key ${key}. To see the pointers, type: ring`)
   delete me.memory.lookups[id]
 }
 

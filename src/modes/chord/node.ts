@@ -85,7 +85,7 @@ export const actions: Record<string, ActionSpec> = {
     args: { 'seed?': 'node' },
     examples: ['join n8', 'join n8 n1'],
     run(me: Node, { seed = null }) {
-      if (isMember(me)) return { error: `${me.id} is in the ring already` }
+      if (isMember(me)) return { error: `${me.id} is already in the ring` }
       if (seed !== null && !me.peers.includes(seed))
         return { error: `${seed} cannot be the seed (the node that ${me.id} contacts to join). Name another node of the cluster` }
       me.disk.joining = { seed }

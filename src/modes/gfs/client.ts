@@ -79,7 +79,8 @@ export const client = p.role(state, {
     me.memory.task = newTask(op.id)
     const problem = op.f === 'fsck' ? null : argumentProblem(op.args)
     if (problem !== null) return me.fail(op, 'malformed', problem)
-    if (op.f === 'append' && op.via !== undefined) return me.fail(op, 'malformed', 'an append goes to the primary. Leave out via=')
+    if (op.f === 'append' && op.via !== undefined)
+      return me.fail(op, 'malformed', 'an append always goes to the primary replica, so omit the option via=')
     me.after('retry', config(me).retry)
     const isCached = op.f === 'read' ? readFromCache(me, op) : op.f === 'append' && sendAppend(me, op)
     if (!isCached) askMaster(me, op)
@@ -157,8 +158,8 @@ export const client = p.role(state, {
 
   totals(me, { id, totals }) {
     if (current(me, id) === null) return
-    if (totals.chunkservers === 0) me.fail(id, 'no-chunkserver', 'the master hears no chunkserver')
-    else if (totals.missing > 0) me.fail(id, 'missing', `no current replica is left of ${plural(totals.missing, 'chunk')}`)
+    if (totals.chunkservers === 0) me.fail(id, 'no-chunkserver', 'the master gets no heartbeat from any chunkserver')
+    else if (totals.missing > 0) me.fail(id, 'missing', `the master knows of no up-to-date replica for ${plural(totals.missing, 'chunk')}`)
     else me.ok(id, totals)
   },
 })

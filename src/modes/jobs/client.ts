@@ -79,7 +79,8 @@ export class JobsClient extends DisklessMachine {
         this.#options.set(control.name, control.value)
         return
       case 'give-up':
-        for (const pending of [...this.#pending.values()]) this.#endIndeterminate(pending, 'stopped', 'nobody waits any more')
+        for (const pending of [...this.#pending.values()])
+          this.#endIndeterminate(pending, 'stopped', 'the client stopped waiting before an answer arrived')
         return
       case 'act':
       case 'chore-done':
@@ -107,7 +108,7 @@ export class JobsClient extends DisklessMachine {
     if (operation.f === 'job' && isCoordinatedJob(operation)) this.#submitToCoordinator(pending)
     else if (operation.f === 'job') this.#sendJob(pending)
     else if (operation.f === 'get' && operation.via !== undefined) this.#ping(pending, operation.via)
-    else this.#finish(pending, { outcome: 'fail', code: 'malformed', why: `servers of this mode do jobs, and no ${operation.f}` })
+    else this.#finish(pending, { outcome: 'fail', code: 'malformed', why: `jobs mode does not support ${operation.f}` })
   }
 
   /** Implements `get`, which only the lab's health probe uses: pings a server through any balancer, or any server through a balancer. */

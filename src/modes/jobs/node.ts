@@ -187,7 +187,7 @@ export class JobServer extends DisklessMachine {
     } else if (this.#running.length >= slots && this.#waiting.length >= queue && this.#bug !== 'no-bound') {
       reached(situations.queueFull)
       this.#refused++
-      this.#refuse(job.ticket, 'overloaded', `${queue} jobs wait at ${this.#id} already`)
+      this.#refuse(job.ticket, 'overloaded', `${queue} jobs are already waiting at ${this.#id}, so its queue is full`)
     } else {
       this.#waiting.push({ ...job, sinceUs: this.nowUs })
       this.#startQueuedJobs()

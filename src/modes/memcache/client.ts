@@ -169,7 +169,7 @@ export const client = p.role(state, {
   },
   overloaded(me, { id }) {
     if (progressAt(me, id, 'select') === null) return
-    me.fail(id, 'overloaded', 'too many reads wait for the database')
+    me.fail(id, 'overloaded', 'the database is overloaded, because too many reads are waiting')
     me.memory.progress = null
   },
 })

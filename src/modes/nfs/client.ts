@@ -82,7 +82,8 @@ function read(me: Client, op: Op, file: CachedFile): void {
 function write(me: Client, op: Op, file: CachedFile): void {
   const block = op.args.block === 'end' ? validBlocks(me, op, file)?.length : Number(op.args.block)
   if (block === undefined) return
-  if (block >= MAX_BLOCKS) return void me.fail(op, 'too-large', `a file has at most ${MAX_BLOCKS} blocks. Truncate it`)
+  if (block >= MAX_BLOCKS)
+    return void me.fail(op, 'too-large', `cannot write, because a file is limited to ${MAX_BLOCKS} blocks. Truncate the file first`)
   const value = String(op.args.word)
   file.pending = [...file.pending.filter((other) => other.block !== block), { block, value, op: op.id, verifier: null }]
   if (file.blocks !== null) setBlock(file.blocks, block, value)

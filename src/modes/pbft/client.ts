@@ -11,7 +11,11 @@ const state = { memory: { view: 0, timestamp: -1, replies: [] as { signer: Id; v
 export const client = protocol<Message>().role(state, {
   request(me, { id, seq: timestamp, f, key, value, expected = null }) {
     if (JSON.stringify([key, value, expected]).length > MAX_REQUEST_CHARACTERS)
-      return me.fail(id, 'too-large', `a request holds at most ${MAX_REQUEST_CHARACTERS} characters. Use a shorter key or value`)
+      return me.fail(
+        id,
+        'too-large',
+        `the request is too large: the limit is ${MAX_REQUEST_CHARACTERS} characters. Use a shorter key or value`,
+      )
     const isRetry = me.memory.timestamp === timestamp
     // An operation may time out before its first retry. Unless the next one asks all replicas, they never suspect a dead primary.
     const wasUnanswered = me.memory.timestamp !== -1 && me.memory.replies.length === 0

@@ -28,7 +28,11 @@ function applyWithinLimit(service: Service, request: ClientRequest): Result {
   applyOp(entry, request)
   const characters = service.characters + JSON.stringify(entry).length - before
   if (characters > MAX_STORE_CHARACTERS)
-    return { ok: false, code: 'too-large', why: `the store holds at most ${MAX_STORE_CHARACTERS} characters. Delete a key` }
+    return {
+      ok: false,
+      code: 'too-large',
+      why: `cannot write, because the store is limited to ${MAX_STORE_CHARACTERS} characters. Delete a key first`,
+    }
   service.characters = characters
   return applyOp(service.values, request)
 }

@@ -51,7 +51,7 @@ export class PrimaryClient extends LeaderClient {
 
   #reword(result: OperationResult): OperationResult {
     if (this.#unansweredPromotes.delete(result.id)) {
-      const who = this.#monitors.length === 1 ? 'the monitor does not answer' : 'no majority of the monitors answers'
+      const who = this.#monitors.length === 1 ? 'the monitor does not answer' : 'too few monitors answer to form a majority'
       return { ...result, why: `${who}: try recover` }
     }
     return result.code === 'no-leader' ? { ...result, code: LABELS.code } : result

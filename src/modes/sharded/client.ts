@@ -121,7 +121,7 @@ export class ShardClient extends DisklessMachine {
     if (control.type === 'give-up' && this.#active !== null) this.#active.isGivenUp = true
     if (control.type === 'invoke') {
       if (this.#queue.length < MAX_QUEUED) this.#queue.push(control.operation)
-      else this.#finishWithError(control.operation, 'fail', 'overloaded', 'too many operations wait for this client')
+      else this.#finishWithError(control.operation, 'fail', 'overloaded', 'this client has too many pending operations; try again later')
     }
   }
 
@@ -280,10 +280,15 @@ export class ShardClient extends DisklessMachine {
     else if (group !== null) this.#finishWithError(operation, 'fail', 'timeout', 'no answer in time')
     else if (lockWait !== null) this.#finishWithError(operation, 'fail', 'locked', lockWait.why)
     else if (this.#map.version === 0)
-      this.#finishWithError(operation, 'fail', 'no-map', 'this client has no map, and no controller answers')
+      this.#finishWithError(operation, 'fail', 'no-map', 'this client cannot get the shard map, because no controller answers')
     else if (isDirectoryPlacement(this.#options.placement) && this.#groupFor(active) === null)
-      this.#finishWithError(operation, 'fail', 'no-place', 'this client does not know where the key is, and no controller answers')
-    else this.#finishWithError(operation, 'fail', 'moving', 'the part of this key is on its way to another group; nothing was written')
+      this.#finishWithError(
+        operation,
+        'fail',
+        'no-place',
+        'this client cannot find out which group has the key, because no controller answers',
+      )
+    else this.#finishWithError(operation, 'fail', 'moving', 'the shard of this key is on its way to another group; nothing was written')
   }
 
   #finishWithError({ id }: Operation, outcome: OperationResult['outcome'], code: string, why: string): void {

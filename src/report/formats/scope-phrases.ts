@@ -3,12 +3,11 @@
 import { FAULT_KINDS } from '../../protocol/mode-chaos.ts'
 import { plural } from '../../util/plural.ts'
 import { type ChaosCoverage, type Exercised, joinCoverage } from '../exercised.ts'
-import type { CommandResult, RunResult, SuiteResult } from '../result.ts'
+import type { RunResult } from '../result.ts'
 import type { Caveat, LabNote, LabWarning } from '../warning.ts'
 
 /** Chaos strikes with dozens of different commands. The JSON result lists them all. */
 const MAX_NAMED_FAULTS = 3
-const MAX_NAMED_LINES = 5
 const NO_FAILOVER = 'none; no fault ended with a new leader, or with service that had returned'
 
 export const NO_VERDICT_WHEN_STRICT = 'a run with a warning has no verdict'
@@ -67,16 +66,4 @@ export function chaosCoverageLines({ suites, omitted }: Pick<RunResult, 'suites'
   }
   const lines = Object.entries(rows).flatMap(([label, kinds]) => (kinds.length === 0 ? [] : `${label}: ${kinds.join(', ')}`))
   return unasked.length === 0 ? lines : [...lines, `  to try that too, give "chaos" the flag --survives ${unasked.join(',')}`]
-}
-
-/** Names the commands whose answers match only in the wording of an earlier version. Null if there are none. */
-export function earlierWordingNote({ cases }: Pick<SuiteResult, 'cases'>): string | null {
-  const isEarlier = ({ earlierWording }: CommandResult): boolean => earlierWording === true
-  const lines = cases.flatMap(({ commands }) => commands.filter(isEarlier).map(({ line }) => line))
-  if (lines.length === 0) return null
-  const others = lines.length - MAX_NAMED_LINES
-  const named = `${lines.slice(0, MAX_NAMED_LINES).join(', ')}${others > 0 ? ` and ${others} more` : ''}`
-  return lines.length === 1
-    ? `the answer to line ${named} matches only the wording of an earlier version. "run --update" rewrites it`
-    : `the answers to lines ${named} match only the wording of an earlier version. "run --update" rewrites them`
 }

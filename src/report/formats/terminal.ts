@@ -29,15 +29,7 @@ import {
   stallLine,
   withoutLog,
 } from './reporter-phrases.ts'
-import {
-  caveatLine,
-  chaosCoverageLines,
-  describeExercised,
-  earlierWordingNote,
-  NO_VERDICT_WHEN_STRICT,
-  noteLine,
-  warningLine,
-} from './scope-phrases.ts'
+import { caveatLine, chaosCoverageLines, describeExercised, NO_VERDICT_WHEN_STRICT, noteLine, warningLine } from './scope-phrases.ts'
 import { searchCoverageLines, searchFindingLines } from './search-phrases.ts'
 import { describeSimulation } from './simulation-phrases.ts'
 import { textTables } from './text-tables.ts'
@@ -117,8 +109,6 @@ function suiteEnd(suite: SuiteResult): readonly string[] {
   const lines = verdictLines(suite)
   for (const clause of suite.outOfScope ?? []) lines.push(`  not checked: ${clause}`)
   if (suite.exercised !== undefined) lines.push(`  exercised: ${describeExercised(suite.exercised)}`)
-  const wording = earlierWordingNote(suite)
-  if (wording !== null) lines.push(`  note: ${wording}`)
   if (exitOfSuite(suite) === exit.passed) for (const line of suite.departure ?? []) lines.push(`  ${line}`)
   if (suite.ribbon.length > 0) lines.push(`  ${formatHealthTimeline(suite.ribbon)}`)
   if (suite.outage !== undefined) lines.push(...describeOutage(suite.outage, suite.ribbon).map((clause) => `  ${clause}`))

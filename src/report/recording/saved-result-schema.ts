@@ -42,7 +42,6 @@ const command = fields<CommandResult>({
   verdicts: optional(list(namedVerdict)),
   facts: optional(isObject),
   unprepared: optional(text),
-  earlierWording: optional(boolean),
   lateMs: number,
   ms: number,
 })

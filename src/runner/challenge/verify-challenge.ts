@@ -80,6 +80,6 @@ async function findNeedlessMove(on: ChallengeLab): Promise<LabStep | undefined> 
 async function compareMove({ lab, signal }: ChallengeLab, state: BlockState, step: LabStep, { answer }: Move): Promise<void> {
   if (answer?.status === 'refused') return state.fail('failed', `${step.command.text}: refused: ${answer.text}`)
   const given = answer ?? { status: 'unknown', code: 'pending', text: 'the move has no answer yet', ms: 0 }
-  const comparison = await compareAnswer(lab, step.expected.length === 0 ? { ...step, expected: ['*'] } : step, given)
+  const comparison = compareAnswer(lab, step.expected.length === 0 ? { ...step, expected: ['*'] } : step, given)
   state.judge(step, comparison, { ms: given.ms, lateMs: 0 }, signal.aborted)
 }

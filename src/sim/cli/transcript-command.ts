@@ -9,12 +9,7 @@ import { TranscriptError } from '../transcript/interpreter.ts'
 import { type ModeLoader, playTranscript } from '../transcript/player.ts'
 
 /** Returns the exit code: 0 if the output matches, 1 if it differs, 2 if the file is not a valid transcript. */
-export async function runTranscriptCommand(
-  file: string,
-  loadMode: ModeLoader,
-  print: (line: string) => void,
-  note: (text: string) => void,
-): Promise<number> {
+export async function runTranscriptCommand(file: string, loadMode: ModeLoader, print: (line: string) => void): Promise<number> {
   let text: string
   try {
     text = readBounded(file).toString()
@@ -25,7 +20,6 @@ export async function runTranscriptCommand(
     const played = await playTranscript(text, loadMode)
     print(played.text.trimEnd())
     const { difference } = played
-    if (played.hasEarlierWording) note(`${file} quotes the wording of an earlier version. To update it, save this output in its place`)
     if (difference === null) return exit.passed
     const first = difference.actual.findIndex((row, at) => row !== difference.expected[at])
     const at = first === -1 ? difference.actual.length : first

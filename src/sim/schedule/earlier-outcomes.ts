@@ -42,9 +42,16 @@ const NEWER_FORMS = [/ [^\s="]+=/, TEXT_BYTES, /\(\d bytes? [\da-f]+: /, /'[[{(]
 /** Dynamo's event `hints-kept`, and its sentence in version 0.7.0. */
 const FIRST_HINT = [/ keeps a copy of key (.*) as a hint, until it reaches (\w+)$/, ' keeps hints for $2, first for key $1'] as const
 
+/** The note of Dynamo's get about siblings, and its words up to version 0.8.0. */
+const SIBLINGS_NOTE = [' concurrent values (siblings): put ', ' values side by side: put '] as const
+/** The sentence that explains a refusal, in a message or after the code of a failed operation. Any version may word it differently. */
+const REASON = /(?<=\bwhy: )"[^" ]* (?:[^"\\]|\\.)*"|(?<= ends: (?:failed|outcome unknown), [\w-]+, )(?!found ).*/g
+
 /** Whether a saved line of an outcome says the same as today's line, perhaps in the words of an earlier version. */
-export function isSameLine(saved: string, now: string): boolean {
-  if (saved === now.replace(...FIRST_HINT)) return true
+export function isSameLine(savedLine: string, lineNow: string): boolean {
+  const saved = savedLine.replace(REASON, '""')
+  const now = lineNow.replace(REASON, '""')
+  if (saved === now.replace(...FIRST_HINT).replace(...SIBLINGS_NOTE)) return true
   if (saved === now || !NEWER_FORMS.some((form) => form.test(now) && !form.test(saved))) return saved === now
   // An outcome has one space for each run of spaces. The checksum of such text is lost, so only its size can be compared with hex.
   const sizesOnly = !TEXT_BYTES.test(saved) && TEXT_BYTES.test(canonical(now, false).text)

@@ -2,7 +2,6 @@
 
 import { AssertionFailed } from '../../protocol/assert.ts'
 import { ModeLoadError } from '../../protocol/mode-load-error.ts'
-import { quotedStringsIn } from '../../util/quoted-text.ts'
 import { withPureGlobals } from '../invariants/determinism-guard.ts'
 import { Violation } from '../invariants/invariant-checker.ts'
 import type { SimulatedMode } from '../simulation.ts'
@@ -17,8 +16,6 @@ export interface TranscriptResult {
   readonly text: string
   /** The line, expected output and actual output of the first mismatch, or null if all output matches. */
   readonly difference: { readonly line: number; readonly expected: readonly string[]; readonly actual: readonly string[] } | null
-  /** Whether some output matched only in the wording of an earlier version. */
-  readonly hasEarlierWording: boolean
 }
 
 /**
@@ -28,20 +25,15 @@ export interface TranscriptResult {
 export async function playTranscript(text: string, loadMode: ModeLoader): Promise<TranscriptResult> {
   let cluster: TranscriptInterpreter | null = null
   let difference: TranscriptResult['difference'] = null
-  let rowsMatch = areRowsEqual
-  let hasEarlierWording = false
   const played: Stanza[] = []
-  const data: string[] = []
   for (const stanza of readTranscript(text)) {
     const rows: string[] = []
     for (const command of stanza.commands) {
       try {
         const { text: line } = command
-        data.push(...quotedStringsIn(line))
         // A later `cluster` command starts a new cluster, for example to compare settings.
         if (cluster === null || line.startsWith('cluster ')) {
           const { mode, options } = await parseClusterCommand(line, loadMode)
-          rowsMatch = mode.simulation.transcriptRowsMatch ?? areRowsEqual
           cluster = withPureGlobals(() => new TranscriptInterpreter(mode, options))
         } else {
           const open = cluster
@@ -52,26 +44,12 @@ export async function playTranscript(text: string, loadMode: ModeLoader): Promis
       }
       rows.push(...(cluster?.takeRows() ?? []))
     }
-    if (difference === null && stanza.commands.length > 0 && !rowsMatch(stanza.expected, rows)) {
-      if (rowsMatch(stanza.expected, await inEarlierWording(rows, stanza.expected, data, rowsMatch))) hasEarlierWording = true
-      else difference = { line: stanza.commands[0]?.line ?? 0, expected: stanza.expected, actual: rows }
+    if (difference === null && stanza.commands.length > 0 && !areRowsEqual(stanza.expected, rows)) {
+      difference = { line: stanza.commands[0]?.line ?? 0, expected: stanza.expected, actual: rows }
     }
     played.push({ ...stanza, expected: rows })
   }
-  return { text: writeTranscript(played), difference, hasEarlierWording }
-}
-
-/** Returns the rows, each in the earlier wording that is expected, if there is one. `data` is never reworded. */
-async function inEarlierWording(
-  rows: readonly string[],
-  expected: readonly string[],
-  data: readonly string[],
-  rowsMatch: typeof areRowsEqual,
-): Promise<readonly string[]> {
-  const { earlierForms } = await import('../../earlier-wording/earlier-forms.ts')
-  const [form] = earlierForms({ kind: 'transcript', lines: rows, data })
-  const isExpected = (wording: string): boolean => expected.some((row) => rowsMatch([row], [wording]))
-  return rows.map((row, at) => form?.lines[at]?.find(isExpected) ?? row)
+  return { text: writeTranscript(played), difference }
 }
 
 function areRowsEqual(expected: readonly string[], actual: readonly string[]): boolean {

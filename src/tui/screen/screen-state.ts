@@ -61,8 +61,6 @@ export const NODE_VIEW = 'node'
 export const OVERLAY_VIEW = 'overlay'
 const INITIAL_VIEW_STATE: ViewState = { scroll: 0, filter: '', node: null }
 const MAX_FILTER_LENGTH = 200
-/** In earlier versions `k` killed the node. */
-const KILL_KEY_HINT: PromptHint = { text: 'k moves up and j down; x kills the node', tone: 'dim' }
 
 export function initialScreenState(history: readonly string[]): ScreenState {
   return {
@@ -345,7 +343,7 @@ function nodeHotkey(state: ScreenState, char: string, context: KeyContext): Scre
   if (char === 'g' || char === 'G')
     return { ...scrollView(state, char === 'g' ? Number.NEGATIVE_INFINITY : Number.POSITIVE_INFINITY, context), letter: pending }
   if (char === 'j') return { ...moveSelection(state, 1, context), letter: pending }
-  if (char === 'k') return { ...moveSelection(state, -1, context), letter: pending, hint: KILL_KEY_HINT }
+  if (char === 'k') return { ...moveSelection(state, -1, context), letter: pending }
   const command = hotkeyCommand(state.node, char, context)
   if (command !== null) return { ...state, letter: { ...pending, command }, hint: { text: `${command}; Esc cancels`, tone: 'dim' } }
   const hot = globalHotkey(state, char, context)

@@ -338,9 +338,9 @@ describe('run', () => {
   })
 })
 
-it.each(['--all-bugs', '--mutants'])('sim %s runs every deliberate bug', async (flag) => {
+it('sim --all-bugs runs every deliberate bug', async () => {
   const simulate = vi.fn(async () => 0)
-  expect((await cli(['sim', flag], { simulate })).code).toBe(0)
+  expect((await cli(['sim', '--all-bugs'], { simulate })).code).toBe(0)
   expect(simulate).toHaveBeenCalledWith(expect.objectContaining({ allBugs: true, seeds: '1..1000' }))
 })
 

@@ -52,7 +52,7 @@ async function fake(path: string, greet: (socket: Socket) => void): Promise<Serv
 
 const target = (text: string): LabTarget => parseLabTarget(text) ?? { kind: 'newest' }
 const hello = (more: object): string =>
-  `${JSON.stringify({ type: 'hello', protocol: 2, version: '9.9.9', pid: 1, mode: 'raft', nodes: 3, seed: '7', folder: '', startedAt: '', ...more })}\n`
+  `${JSON.stringify({ type: 'hello', protocol: 3, version: '9.9.9', pid: 1, mode: 'raft', nodes: 3, seed: '7', folder: '', startedAt: '', ...more })}\n`
 
 describe('the lab watcher', () => {
   it('attaches to the newer of two labs, and to the other one when it ends', async () => {
@@ -133,7 +133,7 @@ describe('attaching to a lab', () => {
     await fake(path, (socket) => socket.write(hello({ protocol: 1, pid: 77 })))
     expect(await attachToLab(path, deaf)).toEqual({
       kind: 'refused',
-      why: 'lab 77 runs splitbrain 9.9.9 with protocol version 1, but this dashboard needs protocol version 2',
+      why: 'lab 77 runs splitbrain 9.9.9 with protocol version 1, but this dashboard needs protocol version 3',
     })
   })
 

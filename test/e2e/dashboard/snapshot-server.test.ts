@@ -62,10 +62,10 @@ async function reader(path: string): Promise<{ readonly socket: Socket; lines():
 const types = (lines: readonly AttachMessage[]): readonly string[] => lines.map(({ type }) => type)
 
 describe('the snapshot server', () => {
-  it('sends a hello with protocol version 2 first, then full snapshots', async () => {
+  it('sends a hello with protocol version 3 first, then full snapshots', async () => {
     const { lines } = await reader((await opened()).path)
     await eventually(() => expect(types(lines()).slice(0, 3)).toEqual(['hello', 'snapshot', 'snapshot']), 50)
-    expect(lines()[0]).toMatchObject({ protocol: 2, pid: process.pid, mode: 'raft', nodes: 3, seed: '7', folder: '/runs/a' })
+    expect(lines()[0]).toMatchObject({ protocol: 3, pid: process.pid, mode: 'raft', nodes: 3, seed: '7', folder: '/runs/a' })
     expect(lines()[2]).toMatchObject({ seq: 2, scene: { leader: 'n1' } })
   })
 

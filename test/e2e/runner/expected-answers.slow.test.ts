@@ -1,4 +1,4 @@
-/** Expected answers through the built command: data is literal, sentences can be left out, and earlier wording is migrated. */
+/** Expected answers through the built command: data is literal, sentences can be left out, and `--update` rewrites them. */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { csvParse } from 'd3-dsv'
@@ -15,19 +15,10 @@ async function runLab(lines, ...flags) {
   return { code, suite, commands: suite.cases[0].commands, after }
 }
 
-test.concurrent.each([
-  ['a value', ['> put a "3 shards" timeout=20s', '> get a timeout=20s', '3 parts']],
-  ['a value in a report', ['> put a "3 shards" timeout=20s', '> peek a', 'n1 3 parts']],
-  ['a value in a reason', ['> put a "c1 b2" timeout=20s', '> cas a 1 2 timeout=20s', 'fail conflict: the value was b2 c1']],
-])('%s is not reworded', async (_, lines) => {
-  const { code, commands } = await runLab(lines)
-  expect([code, commands.map(({ passed }) => passed)]).toEqual([1, [true, false]])
-})
-
-test.concurrent('earlier wording passes with a note, and --update writes facts in its place', async () => {
+test.concurrent('an outdated sentence fails, and --update writes facts in its place', async () => {
   const lines = ['> put a 1 timeout=20s', '> clock n1 +1s', 'ok bent the clock of n1*', '> cas a 5 6 timeout=20s', 'fail conflict']
   const { code, commands } = await runLab(lines)
-  expect([code, commands.map(({ earlierWording }) => earlierWording)]).toEqual([0, [undefined, true, undefined]])
+  expect([code, commands.map(({ passed }) => passed)]).toEqual([1, [true, false]])
   const { after, code: afterUpdate } = await runLab([...lines, '> cas a 5 6 timeout=20s', '> wake n1'], '--update')
   expect(afterUpdate).toBe(1)
   expect(after).toEqual([...lines.with(2, 'ok *'), '> cas a 5 6 timeout=20s', 'fail conflict', '> wake n1'])

@@ -11,7 +11,7 @@ test('a server queues jobs up to its limit and refuses further ones', () => {
   for (let i = 0; i < 5; i++) stage.ask()
   stage.run(10)
   expect(stage.answers.map(({ outcome, code, why }) => [outcome, code, why])).toEqual(
-    Array(2).fill(['fail', 'overloaded', '2 jobs wait at n1 already']),
+    Array(2).fill(['fail', 'overloaded', '2 jobs are already waiting at n1, so its queue is full']),
   )
   expect(stage.status<JobServerStatus>('n1')).toMatchObject({ running: 1, waiting: 2, refused: 2 })
   stage.run(60)

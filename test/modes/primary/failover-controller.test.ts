@@ -67,7 +67,7 @@ describe('primary selection', () => {
     const watched = running()
     watched.pass(1_500 * MS, ['n2', 'n3'])
     expect(watched.map.primary).toBe(null)
-    expect(watched.waitsFor).toBe('the lease of the last primary is not over')
+    expect(watched.waitsFor).toBe('the lease of the old primary has not expired yet')
     watched.pass(SECOND, ['n2', 'n3'])
     expect(watched.map).toMatchObject({ primary: 'n2', backups: ['n3'], others: ['n1'] })
   })
@@ -158,7 +158,7 @@ describe('monitor restarts and stalls', () => {
     watched.restart()
     expect(watched.map).toEqual(map)
     watched.pass(1_500 * MS, ['n2', 'n3'])
-    expect(watched.waitsFor).toBe('the lease of the last primary is not over')
+    expect(watched.waitsFor).toBe('the lease of the old primary has not expired yet')
   })
 
   test("pings queued during a stall are stale: a dead primary's report removes no backup, and a backup takes over", () => {
@@ -202,7 +202,10 @@ describe('promote', () => {
     const watched = running()
     const { epoch } = watched.map
     for (let i = 0; i < 5; i++) {
-      expect(watched.ask('n2', epoch)).toMatchObject({ state: 'waiting', why: 'n2 has not been heard since' })
+      expect(watched.ask('n2', epoch)).toMatchObject({
+        state: 'waiting',
+        why: 'n2 has not reported to the monitor since this command began',
+      })
       watched.pass(100 * MS, ['n1', 'n3'])
     }
     expect(watched.map).toMatchObject({ epoch, primary: 'n1' })
@@ -213,7 +216,7 @@ describe('promote', () => {
     watched.pass(2 * SECOND, ['n1', 'n2'])
     expect(watched.ask('n3')).toMatchObject({ state: 'waiting', term: 0 })
     watched.pass(SECOND, ['n1', 'n2'])
-    expect(watched.ask('n3')).toMatchObject({ state: 'refused', why: 'n3 does not answer; recover brings it back, or promote n1' })
+    expect(watched.ask('n3')).toMatchObject({ state: 'refused', why: 'n3 does not answer. To bring it back, type: recover, or promote n1' })
     expect(watched.ask('n9', watched.map.epoch)).toMatchObject({ state: 'refused', why: 'there is no server n9' })
     expect(watched.map.primary).toBe('n1')
   })

@@ -78,7 +78,7 @@ describe("the monitor's view of the servers", () => {
       watched.ping(['n3'], { epoch: 2 })
       watched.pass(100 * MS, ['n2'])
     }
-    expect(watched.waitsFor).toBe('n3 has not said where its log ends')
+    expect(watched.waitsFor).toBe('n3 has not yet reported the length of its log')
   })
 
   test('a backup that lost its disk is removed from the in-sync set at once', () => {
@@ -179,13 +179,13 @@ describe('a monitor that lost its disk', () => {
   test('appoints no primary until every server has stepped down, since any may hold a lease of any length', () => {
     const watched = rebuilt()
     watched.pass(10 * SECOND, BACKUPS)
-    expect(watched.waitsFor).toBe('n1 has not said where its log ends')
+    expect(watched.waitsFor).toBe('n1 has not yet reported the length of its log')
   })
 
   test('waits for a server that has not pinged it yet', () => {
     const watched = running()
     watched.wipe()
     watched.pass(10 * SECOND, BACKUPS, { epoch: 2 })
-    expect(watched.waitsFor).toBe('the monitor has no role map, and has to hear n1 first')
+    expect(watched.waitsFor).toBe('the monitor does not know the roles of the servers, and needs a report from n1 first')
   })
 })

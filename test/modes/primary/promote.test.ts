@@ -33,7 +33,7 @@ test('failover=manual: promoting a wiped primary is refused, and the suggested s
   wipe(cluster, 'n1')
   expect(cluster.sendAndWait('c2', 'promote', 'n1')).toMatchObject({
     outcome: 'fail',
-    why: 'n1 lost its disk; n2 has the data: promote n2',
+    why: 'n1 lost its disk; n2 has the data. To make it the primary, type: promote n2',
   })
   expect(deadEnd(without('n1'), monitors(cluster))?.remedy).toBe('promote n2')
   expect(deadEnd(without('n1'), monitors(cluster))?.why).toMatch(/: promote n2$/)
@@ -54,7 +54,7 @@ test('failover=auto: a wiped primary is promoted once it has caught up', () => {
 test('a primary that has just died is not reported as the primary', () => {
   const cluster = written({ failover: 'manual' })
   cluster.kill('n1')
-  const why = 'n1 does not answer; recover brings it back, or promote n2'
+  const why = 'n1 does not answer. To bring it back, type: recover, or promote n2'
   expect(cluster.sendAndWait('c2', 'promote', 'n1')).toMatchObject({ outcome: 'fail', code: 'refused', why })
 })
 
@@ -104,7 +104,9 @@ test('wiping two of three monitors is reported as a dead end, and wiping the thi
   wipe(cluster, 'v0', 'v1')
   cluster.wait(2_500)
   expect(controllerDeadEnd(monitors(cluster))?.why).toMatch(/^v0 v1 lost the disk .* "wipe v2", then "recover"$/)
-  expect(cluster.sendAndWait('c2', 'promote', 'n2', null, { timeoutMs: 500 }).why).toBe('no majority of the monitors answers: try recover')
+  expect(cluster.sendAndWait('c2', 'promote', 'n2', null, { timeoutMs: 500 }).why).toBe(
+    'too few monitors answer to form a majority: try recover',
+  )
   wipe(cluster, 'v2')
   cluster.wait(1)
   expect(controllerDeadEnd(monitors(cluster))).toBe(null)

@@ -22,10 +22,10 @@ describe('the reason given for a definitely failed write', () => {
   }
 
   test('states what this client knows, not that there is no leader', () => {
-    expect(late('n1', 'n3', ['n1'])).toBe('n3 leads, but this client does not reach it; nothing was written')
+    expect(late('n1', 'n3', ['n1'])).toBe('n3 leads, but this client cannot reach it; nothing was written')
     expect(late('n1', 'n3', ['n1', 'n3'])).toBe('n3 leads, but does not answer; nothing was written')
     expect(late('n1', null, ['n1'])).toBe('none of the servers that this client reaches knows a leader; nothing was written')
-    expect(late(null, null, [])).toBe('this client reaches no server; nothing was written')
+    expect(late(null, null, [])).toBe('this client cannot reach any server; nothing was written')
   })
 
   test("mentions only the addressed server's knowledge when the request named one", () => {

@@ -132,7 +132,7 @@ describe('leadership transfer (dissertation §3.10)', () => {
     ask(node, 'transfer', 'n2')
     const refusals = said(node.hear('c1', put(1), { type: 'open', request: 'o', attempt: 2 }), 'refusal')
     expect(refusals.map(({ message }) => message.code)).toEqual(['handing-over', 'handing-over'])
-    expect(ask(node, 'join', 'n4')).toMatchObject({ state: 'waiting', why: 'n1 hands over to n2' })
+    expect(ask(node, 'join', 'n4')).toMatchObject({ state: 'waiting', why: 'n1 is transferring the leadership to n2' })
     expect(node.status.last).toBe(1)
   })
 
@@ -181,7 +181,7 @@ describe('membership change (dissertation §4)', () => {
     heartbeat(node, ['n2', 'n3'])
     ask(node, 'leave', 'n3')
     heartbeat(node, ['n3'])
-    expect(ask(node, 'leave', 'n3')).toMatchObject({ why: 'n1 asks those that would be left' })
+    expect(ask(node, 'leave', 'n3')).toMatchObject({ why: 'n1 is contacting the remaining voters' })
     heartbeat(node, ['n2'])
     ask(node, 'leave', 'n3')
     // n1 and n3 are a majority of the old voters but not of the new ones, so the joint configuration does not commit.

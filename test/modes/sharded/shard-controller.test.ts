@@ -36,7 +36,7 @@ describe('the controller', () => {
     const lone = controllerWith(RANGES)
     expect(lone.answer(first)).toMatchObject([{ state: 'waiting' }])
     const { kept } = lone
-    expect(lone.answer(second)).toMatchObject([{ state: 'waiting', why: 'other parts are moving' }])
+    expect(lone.answer(second)).toMatchObject([{ state: 'waiting', why: 'this change must wait until other shards have moved' }])
     expect(lone.kept).toBe(kept)
   })
 

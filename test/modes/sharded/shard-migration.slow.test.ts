@@ -59,17 +59,19 @@ describe('split and merge', () => {
     scene.sendAndWait('c1', 'put', 'anna', '1')
     const before = partsIn(scene)
     const whyNot = (f: string, key: string, value: string | null): string | undefined => scene.sendAndWait('c2', f, key, value).why
-    expect(whyNot('merge', 'p0', 'p2')).toBe('p0 and p2 are not neighbours')
-    expect(whyNot('merge', 'p0', 'p0')).toBe('p0 and p0 are not neighbours')
-    expect(whyNot('merge', 'p12', 'p13')).toBe('p12 is in g1, and p13 in g2: move one of them first, with move p13 g1')
-    expect(whyNot('merge', 'p0', 'p99')).toBe('there is no part p99; shards shows all parts')
-    expect(whyNot('split', 'p0', 'm')).toBe('p0 does not have m inside')
+    expect(whyNot('merge', 'p0', 'p2')).toBe('p0 and p2 are not adjacent, so they cannot be merged')
+    expect(whyNot('merge', 'p0', 'p0')).toBe('p0 and p0 are not adjacent, so they cannot be merged')
+    expect(whyNot('merge', 'p12', 'p13')).toBe(
+      'p12 is in g1, and p13 in g2, but only shards of the same group can be merged. First type: move p13 g1',
+    )
+    expect(whyNot('merge', 'p0', 'p99')).toBe('there is no shard p99. To list the shards, type: shards')
+    expect(whyNot('split', 'p0', 'm')).toBe('p0 cannot be split at m, because that position is not inside the shard')
     expect(whyNot('move', 'p0', 'g9')).toBe('there is no group g9; the groups are g1 g2')
     expect(whyNot('drain', 'g9', null)).toBe('there is no group g9; the groups are g1 g2')
     expect(partsIn(scene)).toEqual(before)
     scene.sendAndWait('c2', 'drain', 'g1', null)
-    expect(whyNot('drain', 'g2', null)).toBe('g2 is the last group with keys')
-    expect(whyNot('move', 'p0', 'g1')).toBe('g1 has no keys yet: add g1 first')
+    expect(whyNot('drain', 'g2', null)).toBe('g2 is the only group that stores keys, so it cannot be drained')
+    expect(whyNot('move', 'p0', 'g1')).toBe('g1 is not in use yet; type "add g1" first')
   })
 
   test('a controller that crashes mid-split finishes it without a client retry', () => {
@@ -180,7 +182,9 @@ describe('directory placement', () => {
     scene.sendAndWait('c2', 'move', scene.locate('c').part, 'g2')
     expect(['a', 'b', 'c'].map((key) => scene.locate(key).group)).toEqual(['g1', 'g2', 'g2'])
     expect(scene.sendAndWait('c1', 'get', 'c', null).value).toBe('c')
-    expect(scene.sendAndWait('c2', 'split', 'p0', 'k').why).toBe('p0 is a single key, and a key cannot be cut')
-    expect(scene.sendAndWait('c2', 'merge', 'p0', 'p1').why).toBe('with placement=round-robin each key is a part of its own')
+    expect(scene.sendAndWait('c2', 'split', 'p0', 'k').why).toBe('p0 holds only one key, so it cannot be split')
+    expect(scene.sendAndWait('c2', 'merge', 'p0', 'p1').why).toBe(
+      'cannot merge shards, because placement=round-robin keeps each key in its own shard. Merging works with placement=range',
+    )
   })
 })

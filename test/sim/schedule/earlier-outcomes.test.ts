@@ -47,3 +47,14 @@ it.each([
   ['f 1 "1"', 'f 1 n=1'],
   ['sends a {op: <c1.1 f 1 on=true>, text: "aaa… to n2', 'sends a {op: <c1.1 f 1 on=true>, text: "aaa… to n3'],
 ])('%s differs from %s', (saved, now) => expect(isSameLine(saved, now)).toBe(false))
+
+it.each([
+  ['sends refused {code: "gone", why: "n1 is no member"} to c1', 'sends refused {code: "gone", why: "n1 has left"} to c1', true],
+  ['sends refused {code: "gone", why: "n1 has left"} to c1', 'sends refused {code: "busy", why: "n1 has left"} to c1', false],
+  ['sends sync-refused {why: "map"} to n1', 'sends sync-refused {why: "busy"} to n1', false],
+  ['get a ends: failed, timeout, no node in reach', 'get a ends: failed, timeout, this client cannot reach any node', true],
+  ['get a ends: failed, timeout, no node in reach', 'get a ends: failed, busy, no node in reach', false],
+  ['cas a 1 2 ends: failed, conflict, found 3', 'cas a 1 2 ends: failed, conflict, found 4', false],
+])('a reason counts by its code and data, not by its sentence: %s and %s', (saved, now, isSame) => {
+  expect(isSameLine(saved, now)).toBe(isSame)
+})

@@ -17,12 +17,7 @@ async function played(text: string): Promise<{ readonly code: number; readonly l
   const file = join(folder, 'one.txt')
   writeFileSync(file, text)
   const lines: string[] = []
-  const code = await runTranscriptCommand(
-    file,
-    loadSimulatedMode,
-    (line) => lines.push(line),
-    () => {},
-  )
+  const code = await runTranscriptCommand(file, loadSimulatedMode, (line) => lines.push(line))
   return { code, lines: lines.map((line) => line.replaceAll(file, 'one.txt')) }
 }
 
@@ -47,10 +42,6 @@ describe('the command', () => {
 
   test('prints the transcript and exits 0 when the file matches', async () => {
     expect(await played(good)).toEqual({ code: 0, lines: [good.trimEnd()] })
-  })
-
-  test('accepts the wording of an earlier version', async () => {
-    expect((await played(good.replace('asked for votes', 'campaigns'))).code).toBe(0)
   })
 
   test('shows a message that is too large for one datagram', async () => {

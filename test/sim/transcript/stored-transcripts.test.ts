@@ -15,13 +15,3 @@ test.each(readdirSync(FOLDER).filter((name) => name.endsWith('.txt')))('%s', asy
   if (process.env.REWRITE === '1') writeFileSync(file, played)
   else expect(played).toBe(text)
 })
-
-test.each([
-  ['n1 sent its candidacy in term 1 before its disk had it', true],
-  ['n1 let out its candidacy in term 1 before its disk had it', true],
-  ['n1 sent its candidacy in term 2 before its disk had it', false],
-])('the earlier wording "%s" matches: %s', async (saved, matches) => {
-  const text = readFileSync(join(FOLDER, 'power-cut.txt'), 'utf8').replace(/n1 sent a vote request.*/, saved)
-  const { difference } = await playTranscript(text, loadSimulatedMode)
-  expect(difference === null).toBe(matches)
-})

@@ -1,4 +1,4 @@
-/** Tests that the simulator catches every deliberate bug by an invariant that it breaks, as `splitbrain sim --mutants` does. */
+/** Tests that the simulator catches every deliberate bug by an invariant that it breaks, as `splitbrain sim --all-bugs` does. */
 
 import { expect, test } from 'vitest'
 import { runBugs } from '../../../src/sim/runner/bug-runner.ts'

@@ -1,7 +1,6 @@
 /** Tests the selectors, hints and answers that the bundled protocols give at the prompt, without starting processes. */
 import type { Definition } from 'splitbrain/protocol'
 import { expect, test } from 'vitest'
-import { legacyWordingsOf } from '../../../src/earlier-wording/line-rules.ts'
 import { PacedTask } from '../../../src/lab/run/sampling/paced-task.ts'
 import { formatAnswer } from '../../../src/language/answers/answer-format.ts'
 import { commandsOf } from '../../../src/language/commands/command-table.ts'
@@ -74,11 +73,6 @@ test('a subject reports a name that does not exist', () => {
 test("the suggested commands are explained by the protocol's own help", () => {
   expect(modeOf(gfs).display?.banner?.triesHelp).toEqual([expect.stringMatching(/^appends a record/), 'reads the records of FILE'])
   expect(modeOf(borg).display?.banner?.triesHelp?.[1]).toBe(borg.queries?.cell?.help.split('. ')[0])
-})
-
-test('the earlier plurals still match', () => {
-  expect(legacyWordingsOf('ok 1 fault injected and undone')).toContain('ok 1 faults made and undone')
-  expect(legacyWordingsOf('sums: done, 1 run for 1 task')).toContain('sums: done, 1 runs for 1 tasks')
 })
 
 test('a paced task that is requested during an execution runs once more right after it', async () => {

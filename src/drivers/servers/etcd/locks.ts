@@ -58,7 +58,7 @@ export class EtcdLockOperation {
       const facts = { token, ...(holder !== null && { holder }) }
       if (f === 'holder') return { outcome: 'ok', value: holder === null ? 'none' : `${holder}, ${await this.#describe(state)}`, facts }
       if (holder !== this.#client && (holder !== null || f !== 'lock')) {
-        const why = holder === null ? 'nobody holds it' : `${holder} has it, ${await this.#describe(state)}`
+        const why = holder === null ? 'nobody holds the lock' : `${holder} holds the lock with ${await this.#describe(state)}`
         return { outcome: 'fail', code: f === 'lock' ? 'held' : 'not-held', why, facts }
       }
       const compare = [hasRevision(holderKey(key), holderEntry?.mod_revision), isNewestToken({ lock: key, token })]

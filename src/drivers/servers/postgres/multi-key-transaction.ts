@@ -73,7 +73,7 @@ export class MultiKeyTransaction {
       const { f, key, value } = request
       if (isTooLarge(key, value)) return tooLarge('a key is at most 256 bytes and a value 64 kB')
       if (this.#usedKeys.size === MAX_TRANSACTION_KEYS && !this.#usedKeys.has(key))
-        return tooLarge(`a transaction may use ${MAX_TRANSACTION_KEYS} keys, and this one would use more`)
+        return tooLarge(`a transaction may use at most ${MAX_TRANSACTION_KEYS} keys, but this one would use more`)
       this.#usedKeys.add(key)
       if (timeoutMs !== this.#timeoutMs) await this.#connection.query(lockTimeoutStatement(timeoutMs))
       this.#timeoutMs = timeoutMs
@@ -151,7 +151,7 @@ export class MultiKeyTransaction {
     const size = utf8Length(key) + utf8Length(value ?? '')
     const total = [...this.#writtenBytes].reduce((sum, [other, bytes]) => (other === key ? sum : sum + bytes), size)
     if (total > MAX_TRANSACTION_BYTES)
-      return tooLarge(`a transaction may write ${MAX_TRANSACTION_BYTES} bytes, and this one would write ${total}`)
+      return tooLarge(`a transaction may write at most ${MAX_TRANSACTION_BYTES} bytes, but this one would write ${total}`)
     this.#writtenBytes.set(key, size)
     return null
   }

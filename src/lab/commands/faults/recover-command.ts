@@ -1,6 +1,5 @@
 /** Executes `recover`: undoes all faults, waits for health, and reports what it did. */
 
-import { displayedReason } from '../../../language/answers/failure-reason-rewording.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { NodeView } from '../../../protocol/mode.ts'
 import { recoveryTimeOf } from '../../../protocol/recovery-time.ts'
@@ -56,7 +55,7 @@ export async function executeRecover({ run, session, signal, author }: CommandSc
   // Transactions end last, because an abort or a held commit needs servers that answer.
   const clients = await endOpenTransactions(run)
   if (clients.length > 0) actions.push(`ended the transaction${clients.length === 1 ? '' : 's'} of ${clients.join(' ')}`)
-  if (deadEnd !== null) return fail(deadEnd.code, summary([...refusals, displayedReason(run.mode, deadEnd.why)].join('; ')))
+  if (deadEnd !== null) return fail(deadEnd.code, summary([...refusals, deadEnd.why].join('; ')))
   if (refusals.length > 0) return fail('halted', summary(refusals.join('; ')))
   if (state === 'healthy') return ok(actions.length === 0 ? NOTHING_BROKEN : summary('healthy'))
   if (isAsConfigured()) return ok(summary(`${state} because of its settings: ${why}`))

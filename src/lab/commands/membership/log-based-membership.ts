@@ -62,7 +62,7 @@ async function join(
   // The outcome is unknown, so keep the new process running: if the join took effect, the other nodes rely on it.
   if (result.outcome === 'info') return unconfirmedChange(scope, 'join', node, result)
   await retireUnderLock(run, node)
-  return fail(errorCodeOf(result), errorReasonOf(scope, result))
+  return fail(errorCodeOf(result), errorReasonOf(result))
 }
 
 async function leave(
@@ -73,7 +73,7 @@ async function leave(
   const node = await resolveOneNode(scope, nodes, name)
   if (run.cluster.ids.length === 1) throw new Refusal(`${node} is the only remaining node, so it cannot leave`)
   const result = await requestChange(scope, name, node, timeoutMs)
-  if (result.outcome === 'fail') return fail(errorCodeOf(result), errorReasonOf(scope, result))
+  if (result.outcome === 'fail') return fail(errorCodeOf(result), errorReasonOf(result))
   if (result.outcome === 'info') return unconfirmedChange(scope, 'removal', node, result)
   if (stays === true) return ok(`${node} left, and its process is still running; to stop it: leave ${node}`)
   await retireUnderLock(run, node)
@@ -87,7 +87,7 @@ async function promote(
   const node = await resolveOneNode(scope, nodes, 'promote')
   const result = await requestChange(scope, 'promote', node, timeoutMs)
   if (result.outcome === 'ok') return ok(`${node} votes`)
-  return (result.outcome === 'fail' ? fail : unknown)(errorCodeOf(result), errorReasonOf(scope, result))
+  return (result.outcome === 'fail' ? fail : unknown)(errorCodeOf(result), errorReasonOf(result))
 }
 
 async function transfer(
@@ -102,7 +102,7 @@ async function transfer(
   if (before === node) throw new Refusal(`${node} is already the leader`)
   const result = await requestChange(scope, 'transfer', node, timeoutMs)
   if (result.outcome === 'ok') return ok(`${node} leads${before === null ? '' : `; undo: transfer ${before}`}`)
-  return (result.outcome === 'fail' ? fail : unknown)(errorCodeOf(result), errorReasonOf(scope, result))
+  return (result.outcome === 'fail' ? fail : unknown)(errorCodeOf(result), errorReasonOf(result))
 }
 
 function requestChange(

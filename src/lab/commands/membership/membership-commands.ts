@@ -63,7 +63,7 @@ async function join(
   // The outcome is unknown, so keep the new process running: if the join took effect, the other nodes rely on it.
   if (result.outcome === 'info') return unconfirmedChange(scope, 'join', node, result)
   if (!hasProcess) await retireUnderLock(run, node)
-  return fail(errorCodeOf(result), errorReasonOf(scope, result))
+  return fail(errorCodeOf(result), errorReasonOf(result))
 }
 
 /** Asks a seed node to admit `node`. Tries up to `maxSeeds` seed nodes, as an automatically chosen one may leave or die meanwhile. */

@@ -1,6 +1,5 @@
 /** Helpers shared by the membership commands: choosing nodes, refusing invalid changes and reading error results. */
 
-import { displayedReason } from '../../../language/answers/failure-reason-rewording.ts'
 import { isNode } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId, OperationResult } from '../../../protocol/machine.ts'
 import type { CommandScope } from '../../context/command-context.ts'
@@ -66,8 +65,8 @@ export function errorCodeOf({ code = 'timeout' }: OperationResult): string {
   return code
 }
 
-export function errorReasonOf({ run }: CommandScope, { why = 'no answer in time' }: OperationResult): string {
-  return displayedReason(run.mode, why)
+export function errorReasonOf({ why = 'no answer in time' }: OperationResult): string {
+  return why
 }
 
 /** Returns the answer to a join or removal whose outcome is unknown. */
@@ -79,6 +78,6 @@ export function unconfirmedChange(
 ): CommandOutcome {
   const state = `the ${change} of ${node} is not confirmed yet, so its process keeps running`
   const undo = change === 'join' ? `; undo: leave ${node}` : ''
-  const outcome = unknown(errorCodeOf(result), `${state}: ${errorReasonOf(scope, result)}${undo}`)
+  const outcome = unknown(errorCodeOf(result), `${state}: ${errorReasonOf(result)}${undo}`)
   return change === 'join' ? withBridgeNote(scope, node, outcome) : outcome
 }

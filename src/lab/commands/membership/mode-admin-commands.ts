@@ -40,7 +40,7 @@ export async function executeAdministration(
   if (spec.explainsTimeout === true && result.code === 'timeout')
     return (result.outcome === 'info' ? unknown : fail)(
       'timeout',
-      `the command did not finish within ${formatDuration(timeoutMs)}: ${errorReasonOf(scope, result)}`,
+      `the command did not finish within ${formatDuration(timeoutMs)}: ${errorReasonOf(result)}`,
     )
   const startedText = started.length === 0 ? '' : `; started ${abbreviateIds(started)}`
   const advice = started.length === 0 ? '' : '; to make sure, type the command again'

@@ -47,7 +47,7 @@ export async function executeLeave(scope: CommandScope, command: LeaveCommand): 
   }
   if (result.outcome === 'fail') {
     run.leaving.forget(node)
-    return fail(errorCodeOf(result), errorReasonOf(scope, result))
+    return fail(errorCodeOf(result), errorReasonOf(result))
   }
   if (!run.leaving.isDraining(node)) return unconfirmedChange(scope, 'removal', node, result)
   const waits = `${node} waits for ${run.leaving.waitsFor(node)}`
@@ -115,7 +115,7 @@ function removeNow(
       await retireNode(run, node)
       return null
     }
-    const why = `${contact}: ${errorReasonOf(scope, result)}`
+    const why = `${contact}: ${errorReasonOf(result)}`
     return result.outcome === 'fail'
       ? fail(errorCodeOf(result), why)
       : unknown(errorCodeOf(result), `${why}; ${node} may or may not have been removed from the ring`)

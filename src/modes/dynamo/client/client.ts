@@ -202,4 +202,4 @@ function fixedTargetOf({ f, key, via }: Operation): EndpointId | null {
   return via ?? (f === 'leave' ? key : null)
 }
 
-const QUEUE_FULL = { code: 'overloaded', why: 'too many operations wait for this client' }
+const QUEUE_FULL = { code: 'overloaded', why: 'this client has too many pending operations; try again later' }

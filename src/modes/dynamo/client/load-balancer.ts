@@ -94,8 +94,12 @@ export class DynamoLoadBalancer extends DisklessMachine {
     const { id } = body
     if (typeof id !== 'string' || this.#duplicates.isDuplicate(from, id)) return
     if (body.type !== 'put' && body.type !== 'get')
-      this.#refuse(from, id, { code: 'malformed', why: `${this.#id} passes on puts and gets` })
-    else if (this.#inFlight >= MAX_IN_FLIGHT) this.#refuse(from, id, { code: 'overloaded', why: `${this.#id} has too many requests` })
+      this.#refuse(from, id, { code: 'malformed', why: `${this.#id} forwards only put and get requests` })
+    else if (this.#inFlight >= MAX_IN_FLIGHT)
+      this.#refuse(from, id, {
+        code: 'overloaded',
+        why: `${this.#id} cannot accept the request, because too many are pending. Try again later`,
+      })
     else {
       this.#inFlight++
       this.#forward({ from, id, body: body as MessageBody, tried: new Set(), maybe: false, unmet: null })

@@ -101,11 +101,14 @@ function planMembershipChange(
  */
 function contextSourceOf(key: string, given: Readonly<Record<string, string>>, f: 'put' | 'del'): ContextSource | RejectedOperation {
   const { blind = 'off', context: text } = given
-  if (blind !== 'off' && text !== undefined) return reject('malformed', 'blind means without a context: give one or the other')
+  if (blind !== 'off' && text !== undefined)
+    return reject('malformed', 'the options blind and context= cannot be combined: omit one of them')
   if (blind !== 'off') return { from: 'nothing' }
   if (text === undefined) return { from: f === 'del' ? 'fresh' : 'session' }
   const held = decodeContext(key, text)
-  return held === null ? reject('bad-context', 'this context is not of this key, or not whole') : { from: 'text', held }
+  return held === null
+    ? reject('bad-context', 'the value of context= is incomplete, or belongs to another key. Use the whole context from a get of this key')
+    : { from: 'text', held }
 }
 
 function parseQuorumOverrides(given: Readonly<Record<string, string>>, { n }: DynamoOptions): QuorumOverrides | string {
@@ -130,7 +133,7 @@ export function mergeAsSets(values: readonly string[]): string {
     : [...new Set(values.flatMap((value) => value.split(',')))].filter(Boolean).sort().join(',')
 }
 
-export const TOO_LARGE: RejectedOperation = reject('too-large', 'keys take 256 bytes and values 64 kB')
+export const TOO_LARGE: RejectedOperation = reject('too-large', 'a key is at most 256 bytes, and a value at most 64 kB')
 
 export function isValueTooLong(value: string): boolean {
   return !fitsInBytes(value, MAX_VALUE_BYTES)

@@ -201,7 +201,7 @@ function failureReasonOf({ answer, refusal, attempts }: RequestOutcome): readonl
   }
   if (answer !== null && answer.type !== 'refused') return ['malformed', `unexpected reply of type ${answer.type}`]
   if (refusal !== null) return [refusal.code, refusal.why]
-  return ['timeout', attempts === 0 ? 'no node in reach' : 'no answer in time']
+  return ['timeout', attempts === 0 ? 'this client cannot reach any node' : 'no answer in time']
 }
 
 /** Returns the distinct values, sorted, without tombstones. */
@@ -214,7 +214,7 @@ function valuesOf(versions: readonly ReadVersion[]): readonly string[] {
 function siblingAdvice(key: string, values: number): readonly string[] {
   if (values < 2) return []
   const label = /^[\w.:-]{1,20}$/.test(key) ? key : 'KEY'
-  return [`${values} values side by side: put ${label} VALUE replaces them all`]
+  return [`${values} concurrent values (siblings): put ${label} VALUE replaces them all`]
 }
 
 function formatTally({ got, of, standIns }: QuorumTally): string {

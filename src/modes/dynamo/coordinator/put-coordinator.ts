@@ -27,7 +27,7 @@ export function coordinatePut(ctx: NodeContext, request: PutRequest, plan: Targe
   if (hintFor !== null && !ctx.hints.accepts(hintFor)) {
     // This fallback node cannot store a hint, so refuse the write. A coordinator must store each version that it creates, or a retry could
     // mistake that version for superseded.
-    done({ type: 'refused', code: 'not-here', why: `${ctx.id} keeps no more hints for ${hintFor}`, maybe: false })
+    done({ type: 'refused', code: 'not-here', why: `${ctx.id} cannot store any more hints for ${hintFor}`, maybe: false })
     return
   }
   const base = localCopyOf(ctx, key) ?? ctx.versioning.empty
@@ -36,7 +36,7 @@ export function coordinatePut(ctx: NodeContext, request: PutRequest, plan: Targe
     done({
       type: 'refused',
       code: 'malformed',
-      why: `the context is not one of ${sanitizeForDisplay(key, 24)}: it holds events that ${ctx.id} has not made`,
+      why: `the context does not belong to the key ${sanitizeForDisplay(key, 24)}: it names writes that ${ctx.id} never made`,
       maybe: false,
     })
     return
@@ -68,13 +68,13 @@ export function coordinatePut(ctx: NodeContext, request: PutRequest, plan: Targe
 function checkLimits({ options }: NodeContext, key: string, base: KeyCopy, written: KeyCopy): string | null {
   const siblings = countSiblings(written)
   if (siblings > options.siblingLimit && siblings > countSiblings(base)) {
-    return `${sanitizeForDisplay(key, 24)} would have ${siblings} siblings, the limit is ${options.siblingLimit}`
+    return `${sanitizeForDisplay(key, 24)} would have ${siblings} siblings, but the limit is ${options.siblingLimit}`
   }
   // Try the cheap upper bound on the size first. It nearly always suffices.
   if (siblings < 2 || roughWireSizeOf(key, written) <= MAX_COPY_BYTES) return null
   const bytes = wireSizeOf(key, written)
   if (bytes <= MAX_COPY_BYTES || bytes <= wireSizeOf(key, base)) return null
-  return `${sanitizeForDisplay(key, 24)} and its ${siblings} siblings would take ${Math.ceil(bytes / 1024)} kB, the limit is ${MAX_COPY_BYTES / 1024}`
+  return `${sanitizeForDisplay(key, 24)} and its ${siblings} siblings would take ${Math.ceil(bytes / 1024)} kB, but the limit is ${MAX_COPY_BYTES / 1024}`
 }
 
 /** Returns the version that an earlier attempt of this write created, if the stored copy (`base`) has since superseded it. */

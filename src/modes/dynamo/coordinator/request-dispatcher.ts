@@ -63,8 +63,9 @@ class RequestDispatcher {
     }
     const parsed = parseRequest(ctx, body)
     if (!parsed.ok) refuse(parsed.code, parsed.why)
-    else if (!ctx.membership.isMember) refuse('not-here', `${ctx.id} is no member of the ring`)
-    else if (this.#running >= MAX_RUNNING) refuse('overloaded', `${this.#running} operations are under way`)
+    else if (!ctx.membership.isMember) refuse('not-here', `${ctx.id} is not a member of the ring`)
+    else if (this.#running >= MAX_RUNNING)
+      refuse('overloaded', `${this.#running} operations are already running on the node. Try again later`)
     else {
       this.#running++
       const done: Done = (result) => {

@@ -32,10 +32,11 @@ export function parseRequest(ctx: NodeContext, body: MessageBody): RequestParseR
   const value = readValue(body.value)
   const op = parseWriteId(body.op)
   const context = readNullable(body.context ?? null, parseCausalContext)
-  if (value === undefined && typeof body.value === 'string') return { ok: false, code: 'too-large', why: 'values take 64 kB' }
+  if (value === undefined && typeof body.value === 'string')
+    return { ok: false, code: 'too-large', why: 'the value is too large: the limit is 64 kB' }
   if (value === undefined) return malformed('a value is text')
   if (op === undefined) return malformed('a write has a name')
-  if (context === undefined) return malformed('the context is not one of ours')
+  if (context === undefined) return malformed('the context is invalid. Use the context that a get of this key returned')
   return { ok: true, request: { type: 'put', key, terms, value, op, context } }
 }
 

@@ -36,23 +36,23 @@ export class JoinHandler {
   join(from: EndpointId, requestedSeed: unknown, known: readonly RingChange[], reply: Respond): void {
     const { id } = this.#ctx
     if (this.#waiting.length > 0) {
-      if (from !== this.#requester) refuseChange(reply, `${id} is joining already`)
+      if (from !== this.#requester) refuseChange(reply, `${id} is already joining`)
       else if (this.#waiting.length < MAX_WAITING) this.#waiting.push(reply)
       else this.#ctx.drop('too-many-wait-for-join')
       return
     }
     if (this.#map.ring.members.includes(id)) {
       if (from === this.#requester) reply({ type: 'changed', node: id }, this.#map.position)
-      else refuseChange(reply, `${id} is in the ring already`)
+      else refuseChange(reply, `${id} is already in the ring`)
       return
     }
     const seed = requestedSeed ?? this.#pickSeed()
     if (typeof seed !== 'string' || !isNode(seed)) {
-      refuseChange(reply, 'no seed is known')
+      refuseChange(reply, 'no seed node is known through which to join the ring')
       return
     }
     if (seed === id) {
-      refuseChange(reply, `${id} cannot be its own seed`)
+      refuseChange(reply, `${id} cannot join the ring through itself. Choose a ring member as the seed`)
       return
     }
     this.#requester = from
@@ -70,7 +70,7 @@ export class JoinHandler {
   #joinWith(seed: EndpointId, history: readonly RingChange[]): void {
     const why = this.#whyCannotJoin(seed, history)
     if (why !== null) this.#refuse(why)
-    else if (this.#map.joinWith(history) === null) this.#refuse('the map is full')
+    else if (this.#map.joinWith(history) === null) this.#refuse('the membership map has reached its limit of joins and leaves')
     else this.#announce(seed, MAX_ANNOUNCEMENTS)
   }
 
@@ -81,7 +81,7 @@ export class JoinHandler {
     const members = ringMembersOf(mergeHistories(history, this.#map.history))
     // If all members have left the ring, a returning node may join the empty ring.
     const empty = members.length === 0 && history.length > 0
-    if (!members.includes(seed) && !empty) return `seed ${seed} is in no ring itself`
+    if (!members.includes(seed) && !empty) return `seed ${seed} does not belong to a ring. Choose a ring member as the seed`
     return members.includes(id) ? `${id} is in the ring of ${seed} already` : null
   }
 
@@ -109,7 +109,7 @@ export class JoinHandler {
       map.isJoining = false
       if (agreed) this.#replyToAll((reply) => reply({ type: 'changed', node: this.#ctx.id, history: map.history }))
       // Report the outcome as unknown: no member acknowledged the join, but it is recorded here and gossip will still spread it.
-      else this.#refuse('it is recorded, but no member has heard of it yet', true)
+      else this.#refuse('the node has recorded its join, but no ring member has confirmed it yet', true)
     })
   }
 }

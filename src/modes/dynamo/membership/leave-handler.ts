@@ -65,11 +65,11 @@ export class LeaveHandler {
       return
     }
     if (members.length === 1) {
-      refuseChange(reply, `${id} is the last node of the ring`)
+      refuseChange(reply, `${id} is the only node in the ring, so it cannot leave`)
       return
     }
     if (this.#map.recordChange('leave', id) === null) {
-      refuseChange(reply, 'the map is full')
+      refuseChange(reply, 'the membership map has reached its limit of joins and leaves')
       return
     }
     reached(situations.leaveRecorded)
@@ -105,7 +105,7 @@ export class LeaveHandler {
   #rejoinIfLast(): void {
     const { id } = this.#ctx
     if (lastToLeave(this.#map.history) !== id) return
-    for (const reply of this.#waiting.splice(0)) refuseChange(reply, `${id} is the last node of the ring`)
+    for (const reply of this.#waiting.splice(0)) refuseChange(reply, `${id} is the only node in the ring, so it cannot leave`)
     if (this.#map.recordChange('join', id) !== null) this.#gossip.gossipNow()
   }
 
@@ -138,7 +138,7 @@ export class LeaveHandler {
   }
 
   #refuseRejoined(reply: Respond): void {
-    refuseChange(reply, `${this.#ctx.id} joined again meanwhile`, true)
+    refuseChange(reply, `${this.#ctx.id} did not leave, because it was asked to join again`, true)
   }
 
   /** Announces the leave repeatedly, until all reachable members know of it and none still needs data from this node. */

@@ -32,7 +32,8 @@ export function serveMembershipRequests(ctx: NodeContext, map: MembershipMap, go
   ctx.serve('remove', (_from, body, reply) => {
     mergeKnownChanges(map, body)
     const node = targetNodeOf(body, reply)
-    if (node === ctx.id) refuseChange(reply, `${node} cannot remove itself: it can leave, or another can remove it`)
+    if (node === ctx.id)
+      refuseChange(reply, `${node} cannot remove itself by force. Let it leave normally, or remove it through another node`)
     else if (node !== null) remoteLeaves.remove(node, reply)
   })
 }

@@ -61,7 +61,7 @@ export class RemoteLeaveHandler {
   remove(node: EndpointId, reply: Respond): void {
     if (!this.#checkCanLeave(node, reply)) return
     if (this.#map.recordChange('leave', node) === null) {
-      refuseChange(reply, 'the map is full')
+      refuseChange(reply, 'the membership map has reached its limit of joins and leaves')
       return
     }
     this.#gossip.gossipNow()
@@ -72,8 +72,9 @@ export class RemoteLeaveHandler {
   #checkCanLeave(node: EndpointId, reply: Respond, hasLeft = false): boolean {
     const { members } = this.#map.ring
     if (!members.includes(node) && !hasLeft) refuseNonMember(reply, node, this.#map)
-    else if (members.length === 1 && members.includes(node)) refuseChange(reply, `${node} is the last node of the ring`)
-    else if (!this.#map.isMember) refuseChange(reply, `${this.#ctx.id} is not in the ring itself`)
+    else if (members.length === 1 && members.includes(node)) refuseChange(reply, `${node} is the only node in the ring, so it cannot leave`)
+    else if (!this.#map.isMember)
+      refuseChange(reply, `${this.#ctx.id} cannot handle this request, because it is outside the ring. Use via= to name a ring member`)
     else return true
     return false
   }
@@ -87,7 +88,7 @@ export class RemoteLeaveHandler {
         for (const reply of this.#takeWaiters(node)) this.remove(node, reply)
       } else if (ctx.nowUs - lastReplyUs < MAX_SILENCE_US) this.#poll(node, progress)
       else {
-        const why = `${node} does not answer ${ctx.id}, and only ${node} can hand over what it has`
+        const why = `${node} does not answer ${ctx.id}, and only ${node} can hand its data over to the other nodes`
         for (const reply of this.#takeWaiters(node)) reply({ type: 'refused', code: 'silent', why, maybe: true })
       }
     })

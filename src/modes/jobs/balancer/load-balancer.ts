@@ -195,7 +195,7 @@ export class LoadBalancer extends DisklessMachine {
       this.#queue.shift()
       const chosen = this.#picker.pick(free.map(this.#toCandidate), this.#options.now)
       const upstream = free.find(({ id }) => id === chosen?.id)
-      if (upstream === undefined) this.#refuse(task, { code: 'no-server', why: 'no server is left to ask' })
+      if (upstream === undefined) this.#refuse(task, { code: 'no-server', why: 'the balancer has no server left that could take the job' })
       else this.#forward(task, upstream)
     }
   }

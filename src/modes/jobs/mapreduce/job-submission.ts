@@ -145,7 +145,7 @@ export class JobSubmission {
     if (reply.state === 'waiting') return
     this.#isOver = true
     const { runs = 0, tasks = 0 } = reply.counts
-    const why = this.#wasRestarted ? `the coordinator lost this job and started it again; then: ${reply.why}` : reply.why
+    const why = this.#wasRestarted ? `the coordinator lost this job and started it again, but the new run failed: ${reply.why}` : reply.why
     if (reply.state === 'failed') end({ outcome: 'fail', code: 'failed', why, node: from })
     else
       end({

@@ -46,7 +46,7 @@ export class FailoverController implements ControllerLogic {
   /** The servers that were in sync when the primary was appointed. Until that primary is confirmed, any of them may still take over. */
   #previousInSync: readonly EndpointId[] = []
   #wasStateLost = false
-  #blockedReason: string | null = 'the servers have not been heard yet'
+  #blockedReason: string | null = 'the servers have not reported to the monitor yet'
 
   constructor(
     { nodes, helpers, settings: given, bug }: Pick<HelperMachineOptions, 'nodes' | 'helpers' | 'settings' | 'bug'>,
@@ -72,7 +72,7 @@ export class FailoverController implements ControllerLogic {
     this.#promoteTarget = null
     this.#previousInSync = []
     this.#outgoing = null
-    this.#blockedReason = 'the servers have not been heard yet'
+    this.#blockedReason = 'the servers have not reported to the monitor yet'
     this.#failureDetector.reset()
     // Without a stored record, the longest outstanding lease is unknown. Assuming 0 is safe, because `#rebuildInSyncSet` waits for all
     // lease holders to step down.
@@ -193,7 +193,7 @@ export class FailoverController implements ControllerLogic {
     // Wait for servers that have not pinged yet, since they may have the newest writes. In a new cluster, wait only for one failure
     // timeout.
     if (unheard.length > 0 && (!isNew || this.#failureDetector.listeningForUs < this.#options.silenceUs)) {
-      this.#blockedReason = `the monitor has no role map, and has to hear ${abbreviateIds(unheard)} first`
+      this.#blockedReason = `the monitor does not know the roles of the servers, and needs a report from ${abbreviateIds(unheard)} first`
       return
     }
     const candidates = this.#electable.filter((id) => !unheard.includes(id))
@@ -228,7 +228,7 @@ export class FailoverController implements ControllerLogic {
     const candidates = this.#failoverState.inSync.filter((id) => !this.#failureDetector.hasLostDisk(id)).sort(compareIds)
     this.#previousInSync = []
     this.#outgoing = { id: primary, incarnation: life }
-    this.#blockedReason = 'the monitor is choosing'
+    this.#blockedReason = 'the monitor is selecting a new primary'
     this.#publishRoleMap(null, candidates, epoch + 1, candidates)
   }
 
@@ -243,19 +243,19 @@ export class FailoverController implements ControllerLogic {
     if (this.#inSync.length === 0 && !this.#rebuildInSyncSet()) return
     const candidates = this.#liveCandidates()
     if (candidates.length === 0) {
-      this.#blockedReason = `no server that has every write that was answered is heard: ${backups.join(' ')}`
+      this.#blockedReason = `the monitor cannot reach any server that has all acknowledged writes: ${backups.join(' ')}`
       return
     }
     const late = candidates.find((id) => this.#failureDetector.pingOf(id)?.epoch !== epoch)
     if (late !== undefined) {
-      this.#blockedReason = `${late} has not said where its log ends`
+      this.#blockedReason = `${late} has not yet reported the length of its log`
       return
     }
     // Wait if any candidate has been silent lately. It may have crashed, and if appointed it could become the only in-sync server and block
     // the next failover.
     const quiet = candidates.find((id) => !this.#failureDetector.wasHeardRecently(id))
     if (quiet !== undefined) {
-      this.#blockedReason = `${quiet} has not been heard just now`
+      this.#blockedReason = `${quiet} has not reported to the monitor recently`
       return
     }
     if (this.#mustAwaitLease()) return
@@ -290,7 +290,7 @@ export class FailoverController implements ControllerLogic {
     reached(situations.leaseAwaited)
     if (this.#leases.isInherited(this.#nowUs)) reached(situations.inheritedLeaseAwaited)
     if (remainingUs > this.#leaseUs) reached(situations.longerLeaseAwaited)
-    this.#blockedReason = 'the lease of the last primary is not over'
+    this.#blockedReason = 'the lease of the old primary has not expired yet'
     return true
   }
 
@@ -324,7 +324,7 @@ export class FailoverController implements ControllerLogic {
     const { epoch, backups } = this.#map
     const late = backups.find((id) => this.#failureDetector.pingOf(id)?.epoch !== epoch)
     const intact = backups.filter((id) => this.#failureDetector.pingOf(id)?.lost === false)
-    if (late !== undefined) this.#blockedReason = `${late} has not said where its log ends`
+    if (late !== undefined) this.#blockedReason = `${late} has not yet reported the length of its log`
     else if (intact.length === 0) this.#blockedReason = 'all servers lost their disks'
     if (late !== undefined || intact.length === 0) return false
     const inSync = intact.filter((id) => intact.every((other) => this.#failureDetector.compareLogs(id, other) >= 0))
@@ -395,9 +395,9 @@ export class FailoverController implements ControllerLogic {
     })
     if (answer !== null) return answer
     this.#promoteTarget = change.node
-    if (this.#map.primary === null) return waiting('the monitor is choosing')
+    if (this.#map.primary === null) return waiting('the monitor is selecting a new primary')
     reached(situations.switchoverBegun)
     this.#deposePrimary(this.#map.primary)
-    return waiting('it has begun')
+    return waiting('the change has started, but has not finished')
   }
 }

@@ -28,20 +28,24 @@ export function failoverDeadEndOf(state: FailoverState): DeadEnd | null {
     return {
       code: 'no-primary',
       remedy: `promote ${best}`,
-      why: `the primary ${map.primary} lost its disk, and failover=manual; ${best} has the data: promote ${best}`,
+      why: `the primary ${map.primary} lost its disk, and failover=manual; ${best} has the data. To make it the primary, type: promote ${best}`,
     }
   }
   if (inSync.length === 0 && !electable.every((id) => failureDetector.hasLostDisk(id))) return null
   const lost = `${abbreviateIds(electable.filter((id) => failureDetector.hasLostDisk(id)))} lost the disk`
   const outOfSync = electable.filter((id) => !failureDetector.hasLostDisk(id) && failureDetector.pingOf(id)?.last !== 0)
   if (outOfSync.length === 0)
-    return { code: 'lost', remedy: 'reset', why: `${lost}, and no server that can be the primary has the data: only reset helps` }
+    return {
+      code: 'lost',
+      remedy: 'reset',
+      why: `${lost}, and no server that can be the primary has the data. Type "reset" to start a new cluster`,
+    }
   // Advise wiping the monitors: a monitor with no stored state picks the primary by comparing the servers' logs alone.
   const remedy = `wipe ${monitors.join(' ')}`
   return {
     code: 'lost',
     remedy,
-    why: `${lost}, and ${abbreviateIds(outOfSync)} may lack acknowledged writes; to go on from the longest log that is left: ${remedy}, then recover`,
+    why: `${lost}, and ${abbreviateIds(outOfSync)} may lack acknowledged writes; to continue from the longest remaining log, type: ${remedy}, then recover`,
   }
 }
 
@@ -51,15 +55,15 @@ export function promotionObstacle(node: EndpointId, state: FailoverState): strin
   const intact = candidates(state)
   const [best] = intact.filter((id) => failureDetector.isAlive(id))
   if (!failureDetector.isAlive(node))
-    return `${node} does not answer; recover brings it back${best === undefined ? '' : `, or promote ${best}`}`
+    return `${node} does not answer. To bring it back, type: recover${best === undefined ? '' : `, or promote ${best}`}`
   if (intact.includes(node)) return null
   const problem = failureDetector.hasLostDisk(node) ? `${node} lost its disk` : `${node} may lack acknowledged writes`
   if (best !== undefined) {
     // Whether the cluster has or will get a primary without an operator. If so, the node will catch up from that primary.
     const getsPrimary = !isManual || map.primary === null || (intact.includes(map.primary) && failureDetector.isAlive(map.primary))
-    return getsPrimary ? null : `${problem}; ${best} has the data: promote ${best}`
+    return getsPrimary ? null : `${problem}; ${best} has the data. To make it the primary, type: promote ${best}`
   }
-  if (intact.length > 0) return `${problem}; the data are on ${abbreviateIds(intact)}, which the monitor does not hear: try recover`
+  if (intact.length > 0) return `${problem}; the data are on ${abbreviateIds(intact)}, which the monitor cannot reach: try "recover"`
   return failoverDeadEndOf(state)?.why ?? null
 }
 

@@ -34,14 +34,15 @@ export class PromoteRequests {
     const { primary, epoch, life } = map
     if (f !== 'promote') return { state: 'refused', why: `the monitor does not know ${f}` }
     if (!state.servers.includes(node)) return { state: 'refused', why: `there is no server ${node}` }
-    if (!state.electable.includes(node)) return { state: 'refused', why: `${node} is only there to be read, and never becomes the primary` }
+    if (!state.electable.includes(node)) return { state: 'refused', why: `${node} is a read-only replica, and never becomes the primary` }
     const firstSeenUs = this.#requestFirstSeenUs.getOrInsert(request, nowUs)
     const obstacle = promotionObstacle(node, state)
     if (obstacle !== null) {
       const isFinal = nowUs - firstSeenUs >= Math.max(PROMOTE_GRACE_US, 2 * state.pingUs)
       return { state: isFinal ? 'refused' : 'waiting', why: obstacle }
     }
-    if (confirmedInSync.length === 0 || (primary === null && state.target === node)) return waiting(state.blockedReason ?? 'it has begun')
+    if (confirmedInSync.length === 0 || (primary === null && state.target === node))
+      return waiting(state.blockedReason ?? 'the change has started, but has not finished')
     const ping = failureDetector.pingOf(node)
     if (ping?.lost === true || (!confirmedInSync.includes(node) && !isLastResort(node, state))) {
       reached(situations.promoteAwaitedCatchUp)
@@ -49,11 +50,11 @@ export class PromoteRequests {
     }
     // Wait for a ping that arrives after the request did. The target may have just crashed, and must then neither be reported as primary
     // nor replace the current one.
-    if (failureDetector.lastPingUs(node) <= firstSeenUs) return waiting(`${node} has not been heard since`)
+    if (failureDetector.lastPingUs(node) <= firstSeenUs) return waiting(`${node} has not reported to the monitor since this command began`)
     if (node === primary)
       return ping?.epoch === epoch && ping.life === life ? { state: 'done', why: '' } : waiting(`${node} is taking over`)
     // A delayed duplicate of the request must not depose a primary that was appointed since.
-    if (term !== epoch) return { state: 'ask-again', why: 'others changed who is what' }
+    if (term !== epoch) return { state: 'ask-again', why: 'the roles changed meanwhile' }
     return null
   }
 }

@@ -54,7 +54,7 @@ function processJoin(raft: RaftState, change: ChangeRequest): ChangeProgress {
   if (membership.voters.includes(node)) return doneIfCommitted(raft, `${node} is becoming a voter`)
   const isStandby = membership.standbys.includes(node)
   if (!membership.learners.includes(node)) {
-    if (change.f === 'promote') return { state: 'refused', why: `${node} is no member: join ${node} first` }
+    if (change.f === 'promote') return { state: 'refused', why: `${node} is not a member: join ${node} first` }
     return beginIfAllowed(raft, change, () => appendConfiguration(raft, withLearner(membership, node, standby)))
   }
   if (standby && isStandby) return doneIfCommitted(raft, `${node} is becoming a learner`)
@@ -67,7 +67,7 @@ function catchUpStatus(raft: RaftState, node: EndpointId): ChangeProgress {
   const { leadership, log } = raft
   if (!isRecentlyActive(raft, node)) return { state: 'waiting', why: `${node} does not answer` }
   const slowReason = leadership?.catchUps.get(node)?.tooSlowReason ?? null
-  if (slowReason !== null) return { state: 'slow', why: `${node} gets the log and does not vote: ${slowReason}` }
+  if (slowReason !== null) return { state: 'slow', why: `${node} receives the log, but cannot vote yet: ${slowReason}` }
   const match = leadership?.progress.get(node)?.match ?? 0
   return { state: 'waiting', why: `${node} has ${match} of ${log.last} entries` }
 }
@@ -75,19 +75,22 @@ function catchUpStatus(raft: RaftState, node: EndpointId): ChangeProgress {
 function processLeave(raft: RaftState, change: ChangeRequest): ChangeProgress {
   const { membership } = raft
   const { node } = change
-  if (!membership.has(node)) return doneIfCommitted(raft, `${node} is on its way out`)
-  if (membership.outgoing.includes(node) && !membership.voters.includes(node)) return { state: 'waiting', why: `${node} is on its way out` }
+  if (!membership.has(node)) return doneIfCommitted(raft, `${node} is being removed`)
+  if (membership.outgoing.includes(node) && !membership.voters.includes(node)) return { state: 'waiting', why: `${node} is being removed` }
   const next = withoutMember(membership, node)
-  if (next.voters.length === 0) return { state: 'refused', why: `${node} is the last voter` }
+  if (next.voters.length === 0) return { state: 'refused', why: `${node} is the only voter, so it cannot be removed` }
   if (!hasActiveQuorum(raft, next)) {
     const unresponsive = next.voters.filter((id) => !isRecentlyActive(raft, id))
-    return { state: 'refused', why: `of ${next.voters.join(' ')} too few would be left: ${unresponsive.join(' ')} cannot vote now` }
+    return {
+      state: 'refused',
+      why: `the remaining voters (${next.voters.join(' ')}) would have no majority: ${unresponsive.join(' ')} cannot vote now`,
+    }
   }
   const blocker = changeBlocker(raft)
   if (blocker !== null) return { state: 'waiting', why: blocker }
   // Wait until a quorum of the new configuration has replied. This check follows the wait for other changes, so that its result is up to
   // date.
-  if (!hasFreshQuorum(raft, next, change.request)) return { state: 'waiting', why: `${raft.id} asks those that would be left` }
+  if (!hasFreshQuorum(raft, next, change.request)) return { state: 'waiting', why: `${raft.id} is contacting the remaining voters` }
   return beginIfAllowed(raft, change, () => appendConfiguration(raft, next))
 }
 
@@ -112,12 +115,13 @@ function hasFreshQuorum(raft: RaftState, next: Membership, request: string): boo
 function processTransfer(raft: RaftState, change: ChangeRequest): ChangeProgress {
   const { node, request } = change
   if (node === raft.id) return { state: 'done', why: '' }
-  if (!raft.membership.voters.includes(node)) return { state: 'refused', why: `${node} does not vote, so it cannot lead` }
+  if (!raft.membership.voters.includes(node))
+    return { state: 'refused', why: `${node} cannot become the leader, because it is not a voter. Use the command "promote" first` }
   const current = raft.leadership?.transfer ?? null
   if (current?.request === request) {
     if (current.state === 'under-way') return { state: 'waiting', why: `${raft.id} brings ${node} up to date` }
     // The transfer timed out but may still succeed, because the TimeoutNow message may still be in flight.
-    return { state: 'slow', why: `${node} did not take over in time; ${raft.id} leads on, unless ${node} still hears of it` }
+    return { state: 'slow', why: `${node} did not take over in time; ${raft.id} stays the leader, unless ${node} still gets the request` }
   }
   if (!isRecentlyActive(raft, node)) return { state: 'refused', why: `${node} does not answer` }
   return beginIfAllowed(raft, change, () => beginTransfer(raft, node, request))
@@ -132,8 +136,8 @@ function doneIfCommitted(raft: RaftState, why: string): ChangeProgress {
 function beginIfAllowed(raft: RaftState, { term, index, request }: ChangeRequest, begin: () => void): ChangeProgress {
   const why = changeBlocker(raft)
   if (why !== null) return { state: 'waiting', why }
-  if (term !== raft.term || index !== raft.log.configurations.index) return { state: 'ask-again', why: 'others changed the members' }
+  if (term !== raft.term || index !== raft.log.configurations.index) return { state: 'ask-again', why: 'the membership changed meanwhile' }
   raft.leadership?.begunChanges.getOrInsert(request, true)
   begin()
-  return { state: 'waiting', why: 'it has begun' }
+  return { state: 'waiting', why: 'the change has started, but has not finished' }
 }

@@ -18,8 +18,8 @@ export function changeBlocker(raft: RaftState): string | null {
   const { log, leadership, bug } = raft
   const { index, newest } = log.configurations
   if (log.termAt(log.commit) !== raft.term && bug !== 'one-step-change') return `${raft.id} has just become leader`
-  if ((index > log.commit || newest.isJoint) && bug !== 'overlapping-changes') return 'another change of the members is under way'
-  if (leadership?.transfer?.state === 'under-way') return `${raft.id} hands over to ${leadership.transfer.to}`
+  if ((index > log.commit || newest.isJoint) && bug !== 'overlapping-changes') return 'another membership change is in progress'
+  if (leadership?.transfer?.state === 'under-way') return `${raft.id} is transferring the leadership to ${leadership.transfer.to}`
   return null
 }
 

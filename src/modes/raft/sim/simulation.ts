@@ -11,7 +11,6 @@ import { duplicateForOldIncarnation, truncatedTailReturns } from './directed/res
 
 export { drawRaftSimTest as drawTest } from './sim-test.ts'
 export { rulesOf, steps } from './step-guide.ts'
-export { rowsMatch as transcriptRowsMatch } from './transcript-comparison.ts'
 
 export const directedScenarios = {
   'ack-last': truncatedTailReturns,

@@ -34,12 +34,16 @@ export function validateMapChange(
     const why = checkGroup(key)
     return why === null ? null : `${why}; to start the next one, type: add g${allGroups.length + 1}`
   }
-  if (f === 'drain') return checkGroup(key) ?? (groups.length === 1 && groups.includes(key) ? `${key} is the last group with keys` : null)
+  if (f === 'drain')
+    return (
+      checkGroup(key) ??
+      (groups.length === 1 && groups.includes(key) ? `${key} is the only group that stores keys, so it cannot be drained` : null)
+    )
   const shard = shards.find(({ id }) => id === key)
   if (shard === undefined) return noSuchShard(key)
   switch (f) {
     case 'move':
-      return checkGroup(value) ?? (groups.includes(value) ? null : `${value} has no keys yet: add ${value} first`)
+      return checkGroup(value) ?? (groups.includes(value) ? null : `${value} is not in use yet; type "add ${value}" first`)
     case 'split':
       return validateSplit(shard, value, placement)
     case 'merge':
@@ -50,27 +54,30 @@ export function validateMapChange(
 }
 
 function noSuchShard(id: string): string {
-  return `there is no part ${id}; shards shows all parts`
+  return `there is no shard ${id}. To list the shards, type: shards`
 }
 
 function validateSplit(shard: AssignedShard, at: string, placement: Placement): string | null {
-  if (isDirectoryPlacement(placement)) return `${shard.id} is a single key, and a key cannot be cut`
+  if (isDirectoryPlacement(placement)) return `${shard.id} holds only one key, so it cannot be split`
   const position = parseSplitPoint(at, placement)
-  if (position === null) return `${at} is no place: with placement=${placement} a place is a number like 07`
+  if (position === null) return `${at} is not a position: with placement=${placement} a position is a number like 07`
   // Under hash placement a split must fall between two slots, or it would create a shard that can hold no key.
   const isBoundary = placement === 'range' || initialShards(placement).some(({ from }) => from === position)
-  return isBoundary && shardContains(shard, position) && position !== shard.from ? null : `${shard.id} does not have ${position} inside`
+  return isBoundary && shardContains(shard, position) && position !== shard.from
+    ? null
+    : `${shard.id} cannot be split at ${position}, because that position is not inside the shard`
 }
 
 function validateMerge(shard: AssignedShard, id: string, shards: readonly AssignedShard[], placement: Placement): string | null {
   const other = shards.find((candidate) => candidate.id === id)
   if (other === undefined) return noSuchShard(id)
-  if (isDirectoryPlacement(placement)) return `with placement=${placement} each key is a part of its own`
-  if (placement === 'mod') return 'with placement=mod neighbours belong to different groups, and stay apart'
-  if (shard.to !== other.from && other.to !== shard.from) return `${shard.id} and ${id} are not neighbours`
+  if (isDirectoryPlacement(placement))
+    return `cannot merge shards, because placement=${placement} keeps each key in its own shard. Merging works with placement=range`
+  if (placement === 'mod') return 'with placement=mod adjacent shards belong to different groups, so they cannot be merged'
+  if (shard.to !== other.from && other.to !== shard.from) return `${shard.id} and ${id} are not adjacent, so they cannot be merged`
   return shard.group === other.group
     ? null
-    : `${shard.id} is in ${shard.group}, and ${id} in ${other.group}: move one of them first, with move ${id} ${shard.group}`
+    : `${shard.id} is in ${shard.group}, and ${id} in ${other.group}, but only shards of the same group can be merged. First type: move ${id} ${shard.group}`
 }
 
 export function planMapChange(state: ShardControllerState, change: RequestedChange, { placement }: ClusterLayout): ShardControllerState {

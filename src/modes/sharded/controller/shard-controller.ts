@@ -267,13 +267,13 @@ export class ShardController implements ControllerLogic {
   #progress(): ChangeProgress {
     const { moves, reshape } = this.#state
     if (reshape !== null) return { state: 'waiting', why: `the group of ${reshape.id} has not answered yet` }
-    return moves.length === 0 ? { state: 'done', why: '' } : { state: 'waiting', why: `${moves.length} parts still have to move` }
+    return moves.length === 0 ? { state: 'done', why: '' } : { state: 'waiting', why: `${moves.length} shards still have to move` }
   }
 
   #startChange(change: MapChangeRequest): ChangeProgress {
     const { map, fresh, moves, reshape, begun } = this.#state
     if (map.version === 0 || (fresh.length > 0 && !isDirectoryPlacement(this.#options.placement)))
-      return { state: 'waiting', why: 'the controller has not opened all parts yet' }
+      return { state: 'waiting', why: 'the controller is still assigning the shards to the groups' }
     const why = validateMapChange(this.#state, change, this.#layout)
     if (why !== null) {
       reached(situations.changeRefused)
@@ -282,9 +282,9 @@ export class ShardController implements ControllerLogic {
     // Changes run one at a time, because the plan for each depends on the result of the previous one.
     if (moves.length > 0 || reshape !== null) {
       reached(situations.changeQueued)
-      return { state: 'waiting', why: 'other parts are moving' }
+      return { state: 'waiting', why: 'this change must wait until other shards have moved' }
     }
-    if (change.version !== map.version) return { state: 'ask-again', why: 'the map has changed' }
+    if (change.version !== map.version) return { state: 'ask-again', why: 'another command changed the shard map meanwhile' }
     const state = planMapChange(
       { ...this.#state, begun: [...begun.slice(1 - MAX_REMEMBERED_REQUESTS), change.request] },
       change,

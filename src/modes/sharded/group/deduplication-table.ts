@@ -10,7 +10,11 @@ export interface CompletedOperation {
   readonly answer: StoreResponse
 }
 
-const STALE_REQUEST: StoreResponse = { status: 'late', value: null, why: 'its client has done other things since' }
+const STALE_REQUEST: StoreResponse = {
+  status: 'late',
+  value: null,
+  why: 'this request is outdated, because its client has already sent a newer request',
+}
 
 export class DeduplicationTable {
   /** The newest completed operation of each client incarnation. */

@@ -116,7 +116,7 @@ export class ShardStateMachine implements ShardOwner {
   }
 
   #movedReply(key: string): StoreResponse {
-    return { status: 'moved', value: null, why: `this group does not have the part of ${key}` }
+    return { status: 'moved', value: null, why: `this group does not have the shard of ${key}` }
   }
 
   apply({ f, key, value }: StoreCommand): StoreResponse {

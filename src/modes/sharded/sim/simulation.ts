@@ -3,7 +3,6 @@ import { controllerCrashesDuringMigration, delayedDropCommand, replyLostDuringMi
 import { groupIsSilent, nullIsWritten, rangeSpansShards, rowMoves } from './directed/table-scenarios.ts'
 import { transactionScenarios } from './directed/transaction-scenarios.ts'
 
-export { rowsMatch as transcriptRowsMatch } from '../../raft/sim/transcript-comparison.ts'
 export { drawShardedSimTest as drawTest } from './sim-test.ts'
 export { rulesOf, steps } from './step-guide.ts'
 

@@ -50,6 +50,7 @@ export const dataCommands: readonly ModeCommandSpec[] = [
   {
     name: 'table',
     readOnly: true,
+    isReport: true,
     usage: ['table TABLE'],
     help: 'how a table is partitioned, and which rows each fragment has',
     examples: ['table users'],

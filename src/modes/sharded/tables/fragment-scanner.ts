@@ -26,7 +26,7 @@ export class FragmentScanner implements ShardOwner {
 
   intercept(change: StoreCommand): StoreResponse | null {
     if (isFragmentScanKey(change.key))
-      return { status: 'refused', value: null, why: 'under this key a group answers with the rows of a table' }
+      return { status: 'refused', value: null, why: 'this key is reserved for reading the rows of a table' }
     return this.#owner.intercept(change)
   }
 
@@ -59,5 +59,5 @@ export function formatFragmentScan(prefix: string, rows: readonly (readonly [key
   })
   const value = lines.join('\n')
   if (fitsInBytes(value, MAX_VALUE_BYTES)) return { status: 'ok', value }
-  return { status: 'too-many-rows', value: null, why: 'the rows of one fragment are more than an answer holds, 64 kB' }
+  return { status: 'too-many-rows', value: null, why: 'the rows of one fragment exceed the limit of 64 kB for one answer' }
 }

@@ -23,7 +23,7 @@ export function startStatement(
     return statementFailure('unsupported', why)
   }
   const table = findTable(key, settings, placement)
-  if (table === null) return statementFailure('no-table', `there is no table ${key}; there are ${tableNames(settings).join(', ')}`)
+  if (table === null) return statementFailure('no-table', `there is no table ${key}; the tables are ${tableNames(settings).join(', ')}`)
   const context: StatementContext = {
     table,
     bug,

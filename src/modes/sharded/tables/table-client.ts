@@ -105,7 +105,7 @@ export class TableClient implements Machine {
     if (control.type !== 'invoke') return false
     if (!isTableOperation(control.operation.f)) return this.#refuseReservedKey(control.operation)
     if (this.#queue.length < MAX_QUEUED) this.#queue.push({ operation: control.operation, f: control.operation.f })
-    else this.#finish(control.operation, statementFailure('overloaded', 'too many operations wait for this client'))
+    else this.#finish(control.operation, statementFailure('overloaded', 'this client has too many pending operations; try again later'))
     return true
   }
 
@@ -177,7 +177,12 @@ export class TableClient implements Machine {
     active.answers = value.map(() => null)
     const timeoutUs = active.deadlineUs - this.#nowUs
     for (const [i, { f, key, value: operand }] of value.entries()) {
-      if (timeoutUs <= 0) active.answers[i] = { outcome: 'fail', code: 'timeout', why: 'no time was left to ask' }
+      if (timeoutUs <= 0)
+        active.answers[i] = {
+          outcome: 'fail',
+          code: 'timeout',
+          why: 'the timeout expired before the request could be sent. Try a longer timeout=',
+        }
       else this.#lane(i).invoke({ id: ++this.#lastRequestId, f, key, value: operand, timeoutUs })
     }
   }

@@ -161,9 +161,9 @@ export type ReadRefusal = (typeof READ_REFUSALS)[number]
 
 /** One sentence for the user about each reason for an abort. */
 export const ABORT_EXPLANATIONS: Readonly<Record<AbortReason, string>> = {
-  wounded: 'an older transaction needed one of its locks',
-  conflict: 'a key that it writes was written by someone else after its snapshot',
-  expired: 'the servers heard nothing from its client for too long',
+  wounded: 'an older transaction needed a lock that this transaction held',
+  conflict: 'another client wrote one of the same keys after this transaction took its snapshot',
+  expired: 'the transaction expired, because its client sent nothing for too long',
   moved: 'the shard of one of its keys moved to another group',
   aborted: 'the transaction was aborted',
   'too-large': 'the transaction has too many keys or bytes',

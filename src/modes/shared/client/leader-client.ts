@@ -102,7 +102,7 @@ export class LeaderClient extends DisklessMachine {
     const { id } = operation
     const refuse = (code: string, why: string): void => this.emitResult({ id, outcome: 'fail', code, why, attempts: 0 })
     if (isTooLarge(operation.key, operation.value)) {
-      refuse('too-large', 'keys take 256 bytes and values 64 kB')
+      refuse('too-large', 'a key is at most 256 bytes, and a value at most 64 kB')
       return
     }
     const { f, key, value, options = {} } = operation
@@ -120,7 +120,7 @@ export class LeaderClient extends DisklessMachine {
       return
     }
     if (this.queue.length >= MAX_QUEUED) {
-      refuse('overloaded', 'too many operations wait for this client')
+      refuse('overloaded', 'this client has too many pending operations; try again later')
       return
     }
     this.queue.push(operation)
@@ -288,7 +288,7 @@ export class LeaderClient extends DisklessMachine {
     if (refusal.nodes !== undefined) this.router.setMembers(refusal.nodes)
     const { via, f } = pending.operation
     if (refusal.code === 'too-large') {
-      this.complete(pending.giveUp('too-large', 'keys take 256 bytes and values 64 kB'))
+      this.complete(pending.giveUp('too-large', 'a key is at most 256 bytes, and a value at most 64 kB'))
       return
     }
     const otherLeader = refusal.leader !== from ? refusal.leader : null

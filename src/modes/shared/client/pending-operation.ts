@@ -129,14 +129,14 @@ export class PendingOperation {
   /** Explains why no leader was found, stating only what this client observed, since a leader may exist out of its reach. */
   private whyLeaderless(canReach: (node: EndpointId) => boolean): string {
     const { via } = this.operation
-    if (this.target === null) return 'this client reaches no server'
+    if (this.target === null) return 'this client cannot reach any server'
     if (this.leaderHint === null && via !== undefined) return `${via} ${this.#profile.phrases.knowsNone}`
     if (this.leaderHint === null) return `none of the servers that this client reaches ${this.#profile.phrases.knowsOne}`
     const leaderText = this.#profile.phrases.leads(this.leaderHint)
-    if (this.lastCode === 'no-lease') return `${leaderText}, but its lease is over`
+    if (this.lastCode === 'no-lease') return `${leaderText}, but its lease has expired`
     // The operation was pinned (`via`) to a node other than the leader. The leader was never asked, so do not call it unresponsive.
     if (via !== undefined && via !== this.leaderHint) return `${via} cannot answer yet; ${leaderText}`
-    return canReach(this.leaderHint) ? `${leaderText}, but does not answer` : `${leaderText}, but this client does not reach it`
+    return canReach(this.leaderHint) ? `${leaderText}, but does not answer` : `${leaderText}, but this client cannot reach it`
   }
 
   /** Builds the result of an abandoned operation: `fail` if it certainly had no effect, otherwise `info` (outcome unknown). */
@@ -171,7 +171,12 @@ export class PendingOperation {
     const base = { id: this.operation.id, node, attempts: this.sent, ...(reply.facts === undefined ? {} : { facts: reply.facts }) }
     // The outcome is unknown even after a single attempt: a duplicate made by the network may have run before the session expired.
     if (reply.status === 'expired')
-      return { ...base, outcome: 'info', code: 'expired', why: 'the session is gone, and with it the memory of what was applied' }
+      return {
+        ...base,
+        outcome: 'info',
+        code: 'expired',
+        why: 'the client session expired, so the servers cannot tell whether this write was applied',
+      }
     return Object.assign(base, outcomeOfStore(this.operation, reply))
   }
 }

@@ -13,9 +13,9 @@ export function outcomeOfStore(
     case 'conflict':
       return { outcome: 'fail', code: status, why: describeConflict(request, value), was: value }
     case 'not-a-number':
-      return { outcome: 'fail', code: status, why: 'the value there, or the operand, is not a decimal' }
+      return { outcome: 'fail', code: status, why: 'the stored value or the amount to add is not a decimal number' }
     case 'too-large':
-      return { outcome: 'fail', code: status, why: 'the result would be too large' }
+      return { outcome: 'fail', code: status, why: 'the value cannot be updated, because the result would exceed the size limit' }
     default:
       return { outcome: 'fail', code: status, why: why ?? status }
   }

@@ -3,7 +3,7 @@ import { formatCoveredTime } from '../../../events/history-verdicts.ts'
 import { plural } from '../../../util/plural.ts'
 import { exitCodeLabel, exitOfSuite } from '../../exit-codes.ts'
 import { dilationLine, formatReportDuration, hostLossLine, incidentLine, incidentTitle, stallLine } from '../../formats/reporter-phrases.ts'
-import { describeExercised, earlierWordingNote } from '../../formats/scope-phrases.ts'
+import { describeExercised } from '../../formats/scope-phrases.ts'
 import type { ReportData, ReportedCheck, SavedResult } from '../../recording/model.ts'
 import { EMPTY_HTML, type Html, html, slug } from '../html.ts'
 import { type BadgeTone, badgeToneOf, statusBadge } from '../status-badge.ts'
@@ -68,7 +68,6 @@ function resultSummary(result: SavedResult): Html {
     cases.length === 0 ? null : `${steps} of ${cases.length} steps passed in ${formatReportDuration(ms)}`,
     `${plural(operations.ok, 'operation')} answered, ${operations.fail} refused, ${operations.info} of unknown outcome`,
     result.exercised === undefined ? null : `exercised: ${describeExercised(result.exercised)}`,
-    earlierWordingNote(result),
     ...incidents.map((incident) => {
       const badge = statusBadge(incident.explained === null ? 'bad' : 'quiet', incidentTitle(incident))
       return html`${badge}: ${incidentLine(incident)}${incident.explained === null ? '' : `; explained by ${incident.explained}`}`

@@ -39,9 +39,7 @@ test('the comparison marks the p99 of an overloaded configuration as a lower bou
   expect(out).toMatch(/^raft .* >1\.\ds /m)
 })
 
-test('rate=0 says that there is no limit, and labs with the earlier answers pass', async () => {
-  const start = (answer: string) => [`load start rate=0\n${answer}`, 'wait 300ms', 'load stop']
-  const answers = ['ok *no limit*', 'ok *', 'ok 3 clients on 10 keys; undo: load stop']
-  const { suites } = await runLab('mode: raft\nnodes: 3', answers.flatMap(start))
+test('rate=0 says that there is no limit', async () => {
+  const { suites } = await runLab('mode: raft\nnodes: 3', ['load start rate=0\nok *no limit*', 'wait 300ms', 'load stop'])
   expect(suites[0].status).toBe('passed')
 })

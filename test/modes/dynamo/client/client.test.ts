@@ -162,7 +162,12 @@ describe('request routing', () => {
   test('with no reachable node the operation fails definitely, since nothing was sent', () => {
     const client = new Scripted(nodes(() => stored(events('n1:1'))))
     client.control({ type: 'reach', nodes: [] })
-    expect(client.call('put', 'cart', 'milk')).toMatchObject({ outcome: 'fail', code: 'timeout', why: 'no node in reach', attempts: 0 })
+    expect(client.call('put', 'cart', 'milk')).toMatchObject({
+      outcome: 'fail',
+      code: 'timeout',
+      why: 'this client cannot reach any node',
+      attempts: 0,
+    })
     expect(client.asked).toEqual([])
   })
 })
@@ -384,7 +389,7 @@ describe('siblings', () => {
     expect(result).toMatchObject({
       value: 'bread,eggs | milk,eggs',
       siblings: ['bread,eggs', 'milk,eggs'],
-      note: '2 of 3, and a delete, 2 values side by side: put cart VALUE replaces them all',
+      note: '2 of 3, and a delete, 2 concurrent values (siblings): put cart VALUE replaces them all',
       lineage: { seen: ['c2.1', 'c3.1', 'c4.1'] },
     })
   })

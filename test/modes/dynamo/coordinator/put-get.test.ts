@@ -128,7 +128,7 @@ describe('large siblings', () => {
       expect(outcomes.at(-1)).toMatchObject({
         code: 'siblings',
         maybe: false,
-        why: expect.stringMatching(/siblings would take 20\d kB, the limit is 160$/),
+        why: expect.stringMatching(/siblings would take 20\d kB, but the limit is 160$/),
       })
     }
     cluster.heal()
@@ -144,7 +144,7 @@ describe('large siblings', () => {
     const cluster = new DynamoCluster({ settings: { 'sibling-limit': '1' } })
     const key = `\u001b[31m${'k'.repeat(200)}`
     cluster.put('n1', key, 'a')
-    expect(cluster.put('n1', key, 'b')).toMatchObject({ why: `·[31m${'k'.repeat(18)}… would have 2 siblings, the limit is 1` })
+    expect(cluster.put('n1', key, 'b')).toMatchObject({ why: `·[31m${'k'.repeat(18)}… would have 2 siblings, but the limit is 1` })
   })
 })
 

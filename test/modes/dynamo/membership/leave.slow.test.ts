@@ -130,7 +130,11 @@ describe('a leaving node is tracked until its handoff completes', () => {
     cluster.wait(S)
     const joined = cluster.send('n5', { type: 'join', seed: 'n2' })
     cluster.eventually('both are answered', () => [asked, joined].every((request) => cluster.answerTo(request) !== null))
-    expect(cluster.answerTo(asked)).toMatchObject({ type: 'refused', why: 'n5 joined again meanwhile', maybe: true })
+    expect(cluster.answerTo(asked)).toMatchObject({
+      type: 'refused',
+      why: 'n5 did not leave, because it was asked to join again',
+      maybe: true,
+    })
     expect(cluster.answerTo(joined)).toMatchObject({ type: 'changed', node: 'n5' })
     cluster.wait(S)
     expect(cluster.kernel('n5').membership.isMember).toBe(true)
@@ -182,7 +186,7 @@ describe('a leaving node is tracked until its handoff completes', () => {
 
 describe('remove', () => {
   it.each([
-    ['n1', 'n1', 'n1 cannot remove itself: it can leave, or another can remove it'],
+    ['n1', 'n1', 'n1 cannot remove itself by force. Let it leave normally, or remove it through another node'],
     ['n1', 'n9', 'n9 is not in the ring'],
     ['n1', undefined, 'which node is to leave?'],
   ])('sent to %s for %s is refused: %s', (to, node, why) => {
@@ -234,7 +238,7 @@ describe('remove', () => {
     cluster.restart('n4')
     const unaware = cluster.send('n4', { type: 'join', seed: 'n2' })
     cluster.wait(S)
-    expect(cluster.answerTo(unaware)).toMatchObject({ type: 'refused', why: 'n4 is in the ring already' })
+    expect(cluster.answerTo(unaware)).toMatchObject({ type: 'refused', why: 'n4 is already in the ring' })
     const joined = cluster.send('n4', { type: 'join', seed: 'n2', known })
     cluster.wait(S)
     expect(cluster.answerTo(joined)).toMatchObject({ type: 'changed', node: 'n4' })
@@ -263,7 +267,7 @@ describe('all nodes leave concurrently', () => {
     const answers = asked.map((one) => cluster.answerTo(one))
     expect(answers.filter((answer) => answer?.type === 'changed')).toHaveLength(count - 1)
     const last = ids.at(-1) ?? ''
-    expect(answers.at(-1)).toMatchObject({ type: 'refused', why: `${last} is the last node of the ring` })
+    expect(answers.at(-1)).toMatchObject({ type: 'refused', why: `${last} is the only node in the ring, so it cannot leave` })
     expect(members(cluster, last)).toBe(last)
     expect(ALL.filter((key) => valueAt(cluster, last, key) === null)).toEqual([])
   })

@@ -45,10 +45,10 @@ describe('join', () => {
 
   it.each([
     [{ seed: 'n9' }, 'n6', 'seed n9 does not answer'],
-    [{ seed: 'n6' }, 'n6', 'n6 cannot be its own seed'],
-    [{ seed: 7 }, 'n6', 'no seed is known'],
-    [{ seed: 'n7' }, 'n6', 'seed n7 is in no ring itself'],
-    [{ seed: 'n2' }, 'n1', 'n1 is in the ring already'],
+    [{ seed: 'n6' }, 'n6', 'n6 cannot join the ring through itself. Choose a ring member as the seed'],
+    [{ seed: 7 }, 'n6', 'no seed node is known through which to join the ring'],
+    [{ seed: 'n7' }, 'n6', 'seed n7 does not belong to a ring. Choose a ring member as the seed'],
+    [{ seed: 'n2' }, 'n1', 'n1 is already in the ring'],
   ])('%o at %s is refused and changes nothing', (body, to, why) => {
     const cluster = new BackgroundCluster(3)
     for (const id of ['n6', 'n7']) cluster.start(id, nodeIds(3))
@@ -80,7 +80,7 @@ describe('join', () => {
     asked.push(cluster.send('n4', { type: 'join', seed: 'n1' }))
     cluster.wait(S)
     for (const request of asked) expect(cluster.answerTo(request)).toMatchObject({ type: 'changed', node: 'n4' })
-    expect(cluster.answerTo(other)).toMatchObject({ type: 'refused', why: 'n4 is joining already' })
+    expect(cluster.answerTo(other)).toMatchObject({ type: 'refused', why: 'n4 is already joining' })
     expect(answered(cluster, 'n1', { type: 'map' })).toMatchObject({ history: { length: 4 } })
   })
 
@@ -181,7 +181,7 @@ describe('leave', () => {
   })
 
   it.each([
-    [1, 'n1', 'n1', 'n1 is the last node of the ring'],
+    [1, 'n1', 'n1', 'n1 is the only node in the ring, so it cannot leave'],
     [3, 'n1', 'n9', 'n9 is not in the ring'],
     [3, 'n2', 'n9', 'n9 is not in the ring'],
   ])('with %i nodes, sent to %s for %s, is refused: %s', (count, asked, node, why) => {

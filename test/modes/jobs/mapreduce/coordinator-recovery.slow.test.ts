@@ -60,7 +60,9 @@ test('the failure of a restarted job mentions the restart', () => {
   const told = { type: 'job-told', request: 'r1', value: '', counts: {} }
   request.receive('q0', { ...told, execution: 'first', state: 'waiting', why: '' })
   request.receive('q0', { ...told, execution: 'second', state: 'failed', why: 'out.txt is there already' })
-  expect(results).toMatchObject([{ why: 'the coordinator lost this job and started it again; then: out.txt is there already' }])
+  expect(results).toMatchObject([
+    { why: 'the coordinator lost this job and started it again, but the new run failed: out.txt is there already' },
+  ])
 })
 
 test('late orders do not make a worker delete the files of the running job', () => {

@@ -49,14 +49,14 @@ describe('a cluster that grows and shrinks', () => {
     }
     expect(voters(cluster)).toEqual(['n5'])
     expect(cluster.leaders()).toEqual(['n5'])
-    expect(change(cluster, 'leave', 'n5')).toMatchObject({ outcome: 'fail', why: 'n5 is the last voter' })
+    expect(change(cluster, 'leave', 'n5')).toMatchObject({ outcome: 'fail', why: 'n5 is the only voter, so it cannot be removed' })
     expect(cluster.violations).toEqual([])
   })
 
   test('a leave that waits for the first leader and is then refused is a definite failure', () => {
     const cluster = new RaftTestCluster({ nodes: 3 })
     cluster.kill('n3')
-    const why = 'of n1 n3 too few would be left: n3 cannot vote now'
+    const why = 'the remaining voters (n1 n3) would have no majority: n3 cannot vote now'
     expect(change(cluster, 'leave', 'n2')).toMatchObject({ outcome: 'fail', code: 'refused', why })
     expect(voters(cluster)).toEqual(['n1', 'n2', 'n3'])
   })
@@ -155,7 +155,7 @@ describe('a cluster that grows and shrinks', () => {
     expect(cluster.results.find((result) => result.id === id)).toMatchObject({
       outcome: 'info',
       code: 'slow',
-      why: expect.stringMatching(/^n4 gets the log and does not vote: it does not keep up: 10 rounds/),
+      why: expect.stringMatching(/^n4 receives the log, but cannot vote yet: it does not keep up: 10 rounds/),
     })
     expect(voters(cluster)).toEqual(['n1', 'n2', 'n3'])
     cluster.filter = null
@@ -257,7 +257,10 @@ describe('leadership transfer', () => {
   test('is refused for a non-voter, and a stale timeout-now is ignored', () => {
     const cluster = new RaftTestCluster({ nodes: 3 })
     cluster.elect()
-    expect(change(cluster, 'transfer', 'n7')).toMatchObject({ outcome: 'fail', why: 'n7 does not vote, so it cannot lead' })
+    expect(change(cluster, 'transfer', 'n7')).toMatchObject({
+      outcome: 'fail',
+      why: 'n7 cannot become the leader, because it is not a voter. Use the command "promote" first',
+    })
     const node = new Solo({ records: [encodeHardState(3, null), encodeEntry(1, 3, { kind: 'noop' }).bytes] })
     node.hear('n2', { type: 'heartbeat', term: 3, commit: 0, round: 1 })
     for (const old of [{ term: 2 }, { index: 5 }, { indexTerm: 2 }]) {

@@ -1,7 +1,6 @@
 /** Tests the events that tell the user whether an unanswered write was later committed or deleted. */
 import { expect, test } from 'vitest'
 import { loadSimulatedMode } from '../../../../src/modes/load-simulation.ts'
-import { rowsMatch } from '../../../../src/modes/raft/sim/transcript-comparison.ts'
 import { playTranscript } from '../../../../src/sim/transcript/player.ts'
 
 async function fates(...commands: readonly string[]): Promise<readonly string[]> {
@@ -26,11 +25,4 @@ test('a write committed late, by its own leader or the next, is reported with th
 
 test('a write acknowledged in time is not reported, even after all nodes restart', async () => {
   expect(await fates('kill n1 n2 n3', 'restart n1 n2 n3', 'elect n2')).toEqual([])
-})
-
-test('transcripts in the older event format still match, and wrong ones do not', () => {
-  const today = ['n2 committed "put a 1" as the leader', 'n1 deleted "put a 2": not committed']
-  expect(rowsMatch(['n1 dropped 1 entry from 4 on, overwritten by term 2'], today)).toBe(true)
-  expect(rowsMatch(['n3 dropped 1 entry from 4 on, overwritten by term 2'], today)).toBe(false)
-  expect(rowsMatch(['n3 committed "put a 1" as the leader', today[1] ?? ''], today)).toBe(false)
 })

@@ -92,10 +92,10 @@ describe('data stored by earlier versions', () => {
     users.store('users@p16/1', 'fname=Ada lname=L city=Rome country=N account=Normal birthdate=null')
     users.store('users@p48/1', 'fname=Ada lname=L city=Oslo country=N account=Premium birthdate=null')
     expect(users.say('update', '1 account=Premium')).toBe(
-      'fail two-rows: row 1 is in Normal and in Premium; city is Rome or Oslo; say which values stay: update users 1 account=Premium city=Rome',
+      'fail two-rows: row 1 is in Normal and in Premium; city is Rome or Oslo; to choose the values to keep, type: update users 1 account=Premium city=Rome',
     )
     expect(users.say('update', '1 city=Rome')).toBe(
-      'fail two-rows: row 1 is in Normal and in Premium; say where it belongs: update users 1 city=Rome account=Normal',
+      'fail two-rows: row 1 is in Normal and in Premium; to choose its fragment, type: update users 1 city=Rome account=Normal',
     )
     expect(users.run('update', '1 account=Premium city=Rome').outcome).toBe('ok')
     expect(shown(users, 'show=city,account')).toEqual(['Rome Premium'])

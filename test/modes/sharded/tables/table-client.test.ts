@@ -23,7 +23,7 @@ test('a client partitioned from one group writes half a row, and reads partial r
     /^info half-row: g1 has its part of the row; g2: no answer in time/,
   )
   expect(say(scene, 'c1', 'select', 'user_id=101 show=fname,city')).toBe(
-    'info partial: g2 did not answer, so this is not all; what came: Remi ? (asked 2 of 2)',
+    'info partial: g2 did not answer, so the result is incomplete; rows received: Remi ? (asked 2 of 2)',
   )
   expect(say(scene, 'c2', 'select', 'show=fname,city').split('\n')).toContain('Ann      ?')
 })
@@ -51,7 +51,7 @@ test("the table listing shows a fragment's current shard after a merge", () => {
 test('a client without a map fails with no-map, and an unresponsive group is not reported as a moving shard', () => {
   const scene = sceneWith('account')
   scene.kill(CONTROLLER)
-  expect(say(scene, 'c4', 'select', '')).toBe('fail no-map: this client has no map, and no controller answers')
+  expect(say(scene, 'c4', 'select', '')).toBe('fail no-map: this client cannot get the shard map, because no controller answers')
   for (const node of scene.nodesOf('g1')) scene.kill(node)
   expect(say(scene, 'c1', 'get', null, 'users@p16/101')).toBe('fail timeout: no answer in time')
 })

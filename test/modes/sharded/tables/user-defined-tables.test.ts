@@ -140,16 +140,18 @@ describe('a table with a two-column primary key', () => {
     expect(orders.say('update', 'Europe 7 total=31')).toBe('ok, asked 1 of 2')
     expect(orders.say('select', 'region=Europe number=7 show=total')).toBe('total\n31\nasked 1 of 2')
     expect(orders.say('table')).toBe(
-      'orders is cut by region\nEurope "Middle East"  p16  g1  2 rows: Europe,7 "Middle East,12"\nAsia                  p48  g2  1 row: Asia,7\nasked 2 of 2',
+      'orders is split by region\nEurope "Middle East"  p16  g1  2 rows: Europe,7 "Middle East,12"\nAsia                  p48  g2  1 row: Asia,7\nasked 2 of 2',
     )
   })
 
   test('invalid statements are refused and change nothing', () => {
     const orders = filled()
-    expect(orders.say('insert', 'Europe null Ada 30')).toBe('fail no-key: a row of orders needs its key, region and number')
-    expect(orders.say('insert', 'Europe 7 Eve 1')).toBe('fail exists: orders has a row Europe,7 already; it stays as it is')
+    expect(orders.say('insert', 'Europe null Ada 30')).toBe(
+      'fail no-key: a row of orders needs a value for its primary key: region and number',
+    )
+    expect(orders.say('insert', 'Europe 7 Eve 1')).toBe('fail exists: orders already has a row Europe,7, so nothing was inserted')
     expect(orders.say('insert', 'Africa 7 Ada 30')).toBe(
-      'fail no-range: orders is cut by region, and Africa is in none of its ranges: Europe "Middle East", Asia',
+      'fail no-range: orders is split by the column region, but Africa is in none of its ranges: Europe "Middle East", Asia',
     )
     expect(orders.say('update', 'Europe total=3')).toBe('fail malformed: missing row key; usage: update orders Oslo 101 column=value')
     expect(orders.say('update', 'Europe 7 number=3')).toBe('fail malformed: number is in the primary key, so it cannot be updated')

@@ -75,7 +75,7 @@ export class TaskTable {
   failure: string | null = null
   readonly allowsBackups: boolean = true
   /** Why the job fails if this table outgrows the size of one stored value. */
-  readonly tooLargeReason: string = 'its result is too long for one answer; a job over files can write it to a file'
+  readonly tooLargeReason: string = 'the result of the job is too long to print. Use files= and out= to write it to a file'
 
   /** Without `tasks`, the table starts with the tasks of a MapReduce job. */
   constructor(spec: JobSpec, execution = spec.request, tasks?: readonly MapReduceTask[]) {

@@ -42,7 +42,7 @@ export class InMemoryExecutor implements TaskExecutor {
     if (order.kind === 'reduce') this.#sample(terms, order, () => this.#groupedInput(order))
     return timers.after('task-done', workUs(), () => {
       const functions = findBuiltInJob(terms.functions)
-      if (functions === undefined) done({ output: null, failure: `there are no functions ${terms.functions}` })
+      if (functions === undefined) done({ output: null, failure: `there is no built-in job named ${terms.functions}` })
       else done({ output: order.kind === 'map' ? this.#map(functions, terms, order) : this.#reduce(functions, order), failure: null })
     })
   }

@@ -33,10 +33,10 @@ export function* describeTable(context: StatementContext): StatementRun {
     return {
       outcome: 'info',
       code: 'partial',
-      why: `${formatUnanswered(context, unanswered, answers)}, so this is not all; ${received} (${count})`,
+      why: `${formatUnanswered(context, unanswered, answers)}, so the result is incomplete; ${received} (${count})`,
     }
   }
-  const head = `${table.name} is cut by ${isHashed(table) ? 'the hash of ' : ''}${rangeColumn ?? 'columns'}`
+  const head = `${table.name} is split by ${isHashed(table) ? 'the hash of ' : ''}${rangeColumn ?? 'columns'}`
   const facts = {
     asked: count,
     cut: table.told,

@@ -19,7 +19,8 @@ export function* insert(context: StatementContext, text: string): StatementRun {
   const row = parseInsertRow(table, text)
   if (typeof row === 'string') return statementFailure('malformed', row)
   const key = primaryKeyOf(table, row)
-  if (key === null) return statementFailure('no-key', `a row of ${table.name} needs its key, ${table.key.join(' and ')}`)
+  if (key === null)
+    return statementFailure('no-key', `a row of ${table.name} needs a value for its primary key: ${table.key.join(' and ')}`)
   const why = validateRow(table, row)
   if (why !== null) return statementFailure('malformed', why)
   const fragments = fragmentsForRow(table, row)
@@ -37,7 +38,7 @@ export function* insert(context: StatementContext, text: string): StatementRun {
     return code === 'conflict' && columns !== null && encodeColumns(targets[i] ?? { columns: [] }, decodeColumns(columns)) === texts[i]
   })
   if (answers.length > 0 && answers.every(({ code }) => code === 'conflict')) {
-    return statementFailure('exists', `${table.name} has a row ${key} already; it stays as it is`)
+    return statementFailure('exists', `${table.name} already has a row ${key}, so nothing was inserted`)
   }
   return combineWriteResults(
     context,

@@ -49,7 +49,7 @@ export function* moveRow(context: StatementContext, { from, to, columns, asked }
   for (const copy of locked) if ((yield* unlock(copy, null)) !== null) stillLocked.push(copy.fragment)
   const [count, targetGroup] = [formatGroupsAsked(context, asked), groupsOfFragments(context, [to.fragment]).join()]
   if (stillLocked.length === 0) return { outcome: 'ok', value: `ok, moved to ${targetGroup}, ${count}`, facts: { asked: count } }
-  const why = `${targetGroup} has the row now, and ${groupsOfFragments(context, stillLocked).join(' and ')} may have the old one still (${count})`
+  const why = `${targetGroup} has the row now, but ${groupsOfFragments(context, stillLocked).join(' and ')} may still have the old copy (${count})`
   return { outcome: 'info', code: 'two-rows', why }
 }
 

@@ -98,8 +98,8 @@ function textColumnAdvice({ where, ranges }: SelectQuery, scanned: readonly Keye
 function partialResult(why: string, rows: readonly KeyedRow[], show: readonly string[], count: string): StatementResult {
   const shown = rows.map(([, row]) => formatTableRow(row, show))
   const more = shown.length > MAX_PARTIAL_ROWS ? `; and ${shown.length - MAX_PARTIAL_ROWS} more` : ''
-  const received = shown.length === 0 ? 'no row came' : `what came: ${shown.slice(0, MAX_PARTIAL_ROWS).join('; ')}${more}`
-  return { outcome: 'info', code: 'partial', why: `${why}, so this is not all; ${received} (${count})` }
+  const received = shown.length === 0 ? 'no rows were received' : `rows received: ${shown.slice(0, MAX_PARTIAL_ROWS).join('; ')}${more}`
+  return { outcome: 'info', code: 'partial', why: `${why}, so the result is incomplete; ${received} (${count})` }
 }
 
 /** Builds the select's machine-readable result: one row per line, in the same format as a read of a whole fragment. */

@@ -140,7 +140,7 @@ function whyAmbiguous(table: FragmentedTable, { key, changes }: RowUpdate, found
   const choices = differing
     .filter((column) => column !== table.rangeColumn)
     .map((column) => `${column} is ${valuesOf(column).map(formatFieldValue).join(' or ')}`)
-  const question = choices.length === 0 ? 'say where it belongs' : `${choices.join(', ')}; say which values stay`
+  const question = choices.length === 0 ? 'to choose its fragment, type' : `${choices.join(', ')}; to choose the values to keep, type`
   const fields = formatRowFields([...changes, ...differing.map((column) => [column, valuesOf(column)[0] ?? null] as const)])
   return `row ${key} is in ${places}; ${question}: update ${table.name} ${decodePrimaryKey(key).map(formatFieldValue).join(' ')} ${fields}`
 }

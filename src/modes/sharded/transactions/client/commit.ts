@@ -56,7 +56,11 @@ export function* abortCommit(context: ClientContext, held: HeldCommit): Steps<Re
   const reply = yield* awaitCoordinator(context, held, 'abort')
   if (reply?.type === 'txn-outcome' && typeof reply.outcome === 'string') return { outcome: 'ok' }
   if (reply === null) return { outcome: 'info', code: 'timeout', why: `the coordinator ${held.plan.coordinator} did not answer in time` }
-  return { outcome: 'info', code: 'too-late', why: 'the coordinator had already decided to commit' }
+  return {
+    outcome: 'info',
+    code: 'too-late',
+    why: 'the transaction cannot be aborted, because its coordinator had already decided to commit',
+  }
 }
 
 /** Divides the locks and writes among their groups. Returns null if there are none, so that there is nothing to commit. */

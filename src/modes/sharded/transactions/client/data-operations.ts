@@ -7,7 +7,7 @@ import { outcomeOfStore } from '../../../shared/client/store-outcome.ts'
 import { failure, type Result, type Steps, TransactionError } from './steps.ts'
 import type { Transaction } from './transaction.ts'
 
-export const SIZE_LIMITS = 'keys take 256 bytes and values 64 kB'
+export const SIZE_LIMITS = 'a key is at most 256 bytes, and a value at most 64 kB'
 
 export function isDataOperation(f: string): boolean {
   return f === 'get' || storeOf(f) === 'keys'

@@ -61,7 +61,7 @@ export class Session {
     if (transaction === null) return yield* this.#runWithoutTransaction(operation)
     if (this.#held !== null) return yield* this.#runWhileHeld(f, this.#held)
     if (f === 'begin') return failure('in-transaction', 'this client has an open transaction; commit or abort it first')
-    if (f === 'go') return failure('no-transaction', 'no commit is held; commit stop=prepared holds one')
+    if (f === 'go') return failure('no-transaction', 'there is no paused commit to resume; "commit stop=prepared" pauses a commit')
     if (f === 'commit' || f === 'abort') {
       const result = f === 'commit' ? yield* this.#commit(transaction, operation) : { outcome: 'ok' as const }
       if (this.#held === null) yield* this.#close(transaction)
@@ -99,9 +99,11 @@ export class Session {
   *#runWithoutTransaction(operation: Operation): Steps<Result> {
     const { f, options = {} } = operation
     if (f === 'get') return failureOr(yield* catching(this.#readAtTimestamp(operation)))
-    if (f === 'commit' || f === 'abort' || f === 'go') return failure('no-transaction', 'this client has no transaction; begin starts one')
+    if (f === 'commit' || f === 'abort' || f === 'go')
+      return failure('no-transaction', 'this client has no open transaction; type "begin" to start one')
     const isolation = ISOLATION_LEVELS.find((level) => level === (options.isolation ?? this.#context.options.isolation))
-    if (isolation === undefined) return failure('malformed', `isolation is one of ${ISOLATION_LEVELS.join(', ')}, not ${options.isolation}`)
+    if (isolation === undefined)
+      return failure('malformed', `isolation must be one of ${ISOLATION_LEVELS.join(', ')}, not ${options.isolation}`)
     if (f === 'begin') {
       this.#transaction = new Transaction(this.#context, { isolation, isReadOnly: (options['read-only'] ?? 'off') !== 'off' })
       return { outcome: 'ok', facts: { txn: this.#transaction.ref.id, isolation } }
@@ -115,7 +117,7 @@ export class Session {
     if (f !== 'go' && !(f === 'abort' && canAbort))
       return failure(
         'in-transaction',
-        `this client's commit is held at ${held.step}; go lets it go on${canAbort ? ', and abort ends it' : ''}`,
+        `this client's commit is paused at the step "${held.step}"; type "go" to resume it${canAbort ? ', or "abort" to cancel it' : ''}`,
       )
     const result = yield* f === 'go' ? resumeCommit(this.#context, held) : abortCommit(this.#context, held)
     yield* this.#close(held.transaction)
@@ -140,7 +142,8 @@ export class Session {
   *#commit(transaction: Transaction, { options = {} }: Operation): Steps<Result> {
     if (this.#doomedBy !== null) return failure('aborted', `nothing was written, because the transaction had failed: ${this.#doomedBy}`)
     const stop = COMMIT_STOPS.find((step) => step === options.stop)
-    if (stop !== options.stop) return failure('malformed', `stop is ${COMMIT_STOPS.join(' or ')}; the transaction was aborted`)
+    if (stop !== options.stop)
+      return failure('malformed', `the option stop= must be ${COMMIT_STOPS.join(' or ')}; the transaction was aborted`)
     const result = failureOr(yield* catching(commit(this.#context, transaction, stop)))
     if ('outcome' in result) return result
     this.#held = result
@@ -199,7 +202,7 @@ export class Session {
   /** A snapshot read at a timestamp that the user chose (Spanner §4.1.3). */
   *#readAtTimestamp({ key, options = {} }: Operation): Steps<Result> {
     const at = /^\d+$/.test(options.at ?? '') ? Number(options.at) : MAX_TIMESTAMP
-    if (at >= MAX_TIMESTAMP) return failure('malformed', `at takes the timestamp of a commit, not ${options.at}`)
+    if (at >= MAX_TIMESTAMP) return failure('malformed', `the option at= takes the timestamp of a commit, not ${options.at}`)
     if (isTooLarge(key, null)) return failure('too-large', SIZE_LIMITS)
     const why = whyReserved({ f: 'get', key }, this.#context.client.settings)
     if (why !== null) return failure('refused', why)

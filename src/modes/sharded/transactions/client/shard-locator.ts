@@ -88,7 +88,7 @@ export class ShardLocator {
 
   #silentControllerError(): TransactionError {
     return this.map.version === 0
-      ? new TransactionError('no-map', 'this client has no map, and no controller answers')
-      : new TransactionError('no-place', 'this client does not know where the key is, and no controller answers')
+      ? new TransactionError('no-map', 'this client cannot get the shard map, because no controller answers')
+      : new TransactionError('no-place', 'this client cannot find out which group has the key, because no controller answers')
   }
 }

@@ -48,7 +48,7 @@ export function* runStatement(context: ClientContext, transaction: Transaction, 
   // The checkers need the types of the columns to evaluate a select's conditions.
   const schema = f === 'select' && table !== null && { details: { cut: table.told } }
   if (result.code !== 'half-row') return { ...result, ...schema, outcome: result.outcome === 'ok' ? 'ok' : 'fail', facts }
-  return { ...failure('exists', `${operation.key} has a part of another row with this key; it stays as it is`), facts }
+  return { ...failure('exists', `${operation.key} already has some columns of another row with this key, so nothing was inserted`), facts }
 }
 
 /** Runs one batch of a statement's requests. Their keys are read in parallel; a writing statement reads them for update. */

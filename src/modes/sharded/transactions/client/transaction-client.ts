@@ -69,7 +69,12 @@ export class TransactionClient implements Machine {
     const { operation } = control
     if (this.#running === null && this.#queue.length === 0 && !this.#session.handles(operation)) return false
     if (this.#queue.length < MAX_QUEUED) this.#queue.push(operation)
-    else this.#results.push({ id: operation.id, attempts: 0, ...failure('overloaded', 'too many operations wait for this client') })
+    else
+      this.#results.push({
+        id: operation.id,
+        attempts: 0,
+        ...failure('overloaded', 'this client has too many pending operations; try again later'),
+      })
     return true
   }
 

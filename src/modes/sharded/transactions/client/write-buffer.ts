@@ -24,7 +24,7 @@ export class WriteBuffer {
   reserveKeys(keys: readonly string[]): string | null {
     const added = new Set(keys.filter((key) => !this.#usedKeys.has(key)))
     const count = this.#usedKeys.size + added.size
-    if (count > MAX_TRANSACTION_KEYS) return `a transaction may use ${MAX_TRANSACTION_KEYS} keys, and this one would use ${count}`
+    if (count > MAX_TRANSACTION_KEYS) return `a transaction may use at most ${MAX_TRANSACTION_KEYS} keys, but this one would use ${count}`
     for (const key of added) this.#usedKeys.add(key)
     return null
   }
@@ -34,7 +34,8 @@ export class WriteBuffer {
     const values = new Map([...this.#values, ...writes])
     let bytes = 0
     for (const [key, value] of values) bytes += utf8Length(key) + utf8Length(value ?? '')
-    if (bytes > MAX_TRANSACTION_BYTES) return `a transaction may write ${MAX_TRANSACTION_BYTES} bytes, and this one would write ${bytes}`
+    if (bytes > MAX_TRANSACTION_BYTES)
+      return `a transaction may write at most ${MAX_TRANSACTION_BYTES} bytes, but this one would write ${bytes}`
     const why = this.reserveKeys(writes.map(([key]) => key))
     if (why === null) this.#values = values
     return why

@@ -12,7 +12,7 @@ export function answerRead(versions: VersionStore, read: ReadRequest): Transacti
     type: 'txn-refused',
     request,
     code: 'too-old',
-    why: `the version of ${key} at that timestamp is no longer kept`,
+    why: `the version of ${key} at that timestamp cannot be read, because it is no longer stored. Use a newer timestamp`,
   } as const
   // For a scan key this tests the horizon, before which a row may have been deleted without a trace.
   const version = versionOf(key)
