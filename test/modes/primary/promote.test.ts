@@ -76,7 +76,7 @@ test('if only stale copies are left, following the advice to wipe the monitor br
   cluster.untilWhole(0)
   cluster.kill('n1')
   cluster.world.network.heal()
-  expect(cluster.sendAndWait('c2', 'promote', 'n2').why).toMatch(/^n2 may lack acknowledged writes; the data are on n1, .*: try recover$/)
+  expect(cluster.sendAndWait('c2', 'promote', 'n2').why).toMatch(/^n2 may lack acknowledged writes; the data are on n1, .*: try "recover"$/)
   cluster.restart('n1')
   wipe(cluster, 'n1')
   expect(cluster.sendAndWait('c2', 'promote', 'n2').why).toMatch(/^n1 lost the disk, and n2 n3 may lack .*: wipe v0, then recover$/)
@@ -87,7 +87,7 @@ test('if only stale copies are left, following the advice to wipe the monitor br
 test('if every disk is lost, promote says that only reset helps', () => {
   const cluster = written()
   wipe(cluster, 'n1', 'n2', 'n3')
-  expect(cluster.sendAndWait('c2', 'promote', 'n2').why).toMatch(/only reset helps$/)
+  expect(cluster.sendAndWait('c2', 'promote', 'n2').why).toMatch(/Type "reset"/)
 })
 
 test('promote fails and says why when the monitor is down', () => {

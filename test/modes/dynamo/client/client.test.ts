@@ -453,7 +453,7 @@ describe('invalid operations', () => {
     ['mul', '2', {}, 'unsupported', 'mul: '],
     ['promote', null, {}, 'unsupported', 'dynamo has no operation promote'],
     ['constructor', null, {}, 'unsupported', 'dynamo has no operation constructor'],
-    ['put', 'v'.repeat(65_537), {}, 'too-large', 'keys take 256 bytes'],
+    ['put', 'v'.repeat(65_537), {}, 'too-large', 'a key is at most 256 bytes'],
     ['put', null, {}, 'malformed', 'invalid value for put'],
     ['append', null, {}, 'malformed', 'invalid value for append'],
     ['put', 'v', { w: '4' }, 'malformed', 'w=4: expected 1 to 3, because the number of replicas is n=3'],
@@ -461,7 +461,7 @@ describe('invalid operations', () => {
     ['put', 'v', { r: '1' }, 'malformed', 'put takes no option r'],
     ['get', null, { r: 'x' }, 'malformed', 'r=x'],
     ['get', null, { quorum: 'loose' }, 'malformed', 'quorum=loose'],
-    ['put', 'v', { blind: 'on', context: 'x' }, 'malformed', 'blind means without a context'],
+    ['put', 'v', { blind: 'on', context: 'x' }, 'malformed', 'the options blind and context='],
     ['join', null, {}, 'malformed', 'cart is not a node'],
   ] as const)('%s is refused in one line, and nothing is sent (case %#)', (f, value, options, code, why) => {
     const alone = client()

@@ -51,7 +51,7 @@ test('a fragment that exceeds the reply size limit is not reported as unresponsi
   const users = usersCutBy('account')
   for (let id = 1_000; id < 1_700; id++) users.run('insert', `${id} ${'x'.repeat(100)} Lee Haifa Israel Normal null`)
   const why = 'unknown partial: the rows of one fragment exceed the limit of 64 kB for one answer, so the result is incomplete; '
-  expect(users.say('select', 'fname=Tala show=user_id')).toBe(`${why}what came: 102 (asked 2 of 2)`)
+  expect(users.say('select', 'fname=Tala show=user_id')).toBe(`${why}rows received: 102 (asked 2 of 2)`)
   expect(users.say('table')).toContain(`${why}Normal p16 g1 too many rows; Premium p48 g2 2 rows: 102 103`)
   expect(users.say('select', 'user_id=101 show=fname')).toBe('fname\nRemi\nasked 2 of 2')
 })
