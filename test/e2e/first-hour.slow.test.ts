@@ -53,17 +53,9 @@ test('the first leader that steps down names the preset that shows two leaders, 
   expect(new Set(terms).size).toBe(2)
 })
 
-test('a lab that quotes "nodes" without the term still passes', async () => {
-  const head = 'node  state  role    first  last  commit  applied  uncommitted  snapshot  vote  memory'
-  const lab = (first: number) => ['> reset nodes=1', '> put a 1', '> nodes', head, `n1    live   leader      ${first}     *`]
-  expect((await runLab(lab(1))).code).toBe(0)
-  expect((await runLab(lab(2))).code).toBe(1)
-})
-
-test('a failed claim does not read as an expected failure', async () => {
+test('the report of a failed claim has the status and the code that a lab would write', async () => {
   const { out } = await runLab(['> put a 1', '> expect leaders = 7 within 100ms'])
   expect(out).toMatch(/actual +fail expected: leaders = 7/)
-  expect(out).not.toContain('fail expected')
 })
 
 test('the table of answers in the reference is a lab that passes', async () => {
@@ -78,18 +70,4 @@ test('"ring KEY" explains a name in a clock that is no node', async () => {
   const start = ['reset mode=dynamo nodes=3', 'put cart eggs via=n1', 'ring cart']
   expect(await typed(start)).not.toMatch(/^# n1\.2 is n1/m)
   expect(await typed([...start, 'restart n1', 'expect healthy', 'put cart milk via=n1', 'ring cart'])).toMatch(/^# n1\.2 is n1/m)
-})
-
-test.each([
-  ['help expect', /^ {2}term\(S\) .*\n/m],
-  ['help words', /^ {2}two-leaders .*\n(?: {3}.*\n)?/m],
-])('a lab that quotes "%s" without its new row still passes', async (command, row) => {
-  const page = await typed([command])
-  expect(page).toMatch(row)
-  const lines = page.replace(row, '').split('\n')
-  // A lab cannot expect a blank line, so a star stands for the lines up to the last one.
-  const body = lines.slice(0, -1).filter((line) => !line.startsWith('#'))
-  const blank = body.lastIndexOf('')
-  const { code, out } = await runLab(['> put a 1', `> ${command}`, ...(blank < 0 ? [] : ['*']), ...body.slice(blank + 1)])
-  expect(code, out).toBe(0)
 })

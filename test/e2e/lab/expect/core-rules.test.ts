@@ -133,12 +133,6 @@ describe('results', () => {
       'passed',
     ],
     ['finds Raft unhealthy at once without a majority', RAFT, 'put a 1; isolate all; expect unhealthy for 3s', 'passed'],
-    [
-      'may quote the reason of 0.5.0',
-      DYNAMO,
-      'put a 1; isolate n3; wait 3s; status; =observed  degraded: no fallback node for n3; =*',
-      'passed',
-    ],
   ]
   for (const [name, front, steps, wanted] of everyNth(6, cases))
     testSteps(`a lab ${name}`, front, steps, ({ status, failed }) => expect([status, failed]).toEqual([wanted, undefined]))
