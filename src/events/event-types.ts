@@ -121,7 +121,7 @@ export interface ImpairedLink {
   readonly to: EndpointId
   readonly cut: boolean
   readonly words: string
-  /** Whether the link holds messages back until released. This field and `loss` are absent on cut links and in older recordings. */
+  /** Whether the link holds messages back until released. This field and `loss` are absent on cut links. */
   readonly held?: boolean
   readonly loss?: number
 }
@@ -148,7 +148,7 @@ export type SampleEvent =
       readonly seed: number
       readonly bug: string
       readonly settings?: Readonly<Record<string, string>>
-      /** The names of the settings that have a mask in place of a value. Only runs of external programs have it, since 0.5.0. */
+      /** The names of the settings that have a mask in place of a value. Only runs of external programs have it. */
       readonly maskedSettings?: readonly string[]
       readonly tolerates: number | null
       readonly banner?: ModeBanner

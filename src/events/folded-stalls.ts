@@ -5,7 +5,7 @@ import type { LabEvent } from './event-types.ts'
 const MIN_STALL_MS = 1000
 
 export function isSmallStall(event: LabEvent): boolean {
-  const { ms, labMs = ms } = event
+  const { labMs } = event
   return isBusyReport(event) && typeof labMs === 'number' && labMs < MIN_STALL_MS
 }
 

@@ -78,13 +78,13 @@ export function servicesWithFaults(impaired: readonly ImpairedLink[]): EndpointI
   return [...new Set(ends.flatMap(([service, node]) => (isService(service) && isNode(node) && !isolated.has(node) ? [service] : [])))]
 }
 
-/** Whether the link holds messages back for later delivery. In older recordings, only the link's description (`words`) tells this. */
-export function isHeld({ held, words }: ImpairedLink): boolean {
-  return held ?? words.startsWith('held')
+/** Whether the link holds messages back for later delivery. */
+export function isHeld({ held }: ImpairedLink): boolean {
+  return held === true
 }
 
-function isBlocked(link: ImpairedLink): boolean {
-  return link.cut || isHeld(link) || (link.loss === undefined ? /(?:^|, )100 % loss/.test(link.words) : link.loss >= 1)
+function isBlocked({ cut, held = false, loss = 0 }: ImpairedLink): boolean {
+  return cut || held || loss >= 1
 }
 
 function componentsOf(ids: readonly EndpointId[], linked: LinkTest): readonly (readonly EndpointId[])[] {

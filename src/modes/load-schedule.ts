@@ -1,7 +1,8 @@
 /** Reads a schedule file, and loads the mode that it names. */
-import { earlierDefaultsOf } from '../protocol/earlier-defaults.ts'
+
 import { usesProtocolApi } from '../protocol/machine-mode.ts'
 import type { Settings } from '../protocol/mode.ts'
+import { defaultsForMode, PINNED_DEFAULTS } from '../protocol/pinned-defaults.ts'
 import { DEFAULT_CLOCK_SPREAD_MS, defaultSettings } from '../sim/runner/scenario.ts'
 import { readScheduleFile } from '../sim/schedule/saved-schedule.ts'
 import type { Schedule } from '../sim/schedule/schedule.ts'
@@ -48,11 +49,11 @@ export async function loadSchedule(fileOrFolder: string, overrides: ScheduleOver
 }
 
 /**
- * Completes the file's settings. A setting that the protocol has gained since the file was saved takes its earlier value, or else its
+ * Completes the file's settings. A setting that the protocol has gained since the file was saved takes its pinned value, or else its
  * default. Returns undefined if the seed can choose them all.
  */
 function settingsOf(mode: SimulatedMode, { seed, changes }: Schedule): Settings | undefined {
-  const earlier = earlierDefaultsOf(mode)
-  if (changes?.settings !== undefined) return { ...defaultSettings(mode), ...earlier, ...changes.settings }
-  return Object.keys(earlier).length === 0 ? undefined : { ...drawSimTest(mode, seed, changes).scenario.settings, ...earlier }
+  const pinned = defaultsForMode(mode, PINNED_DEFAULTS)
+  if (changes?.settings !== undefined) return { ...defaultSettings(mode), ...pinned, ...changes.settings }
+  return Object.keys(pinned).length === 0 ? undefined : { ...drawSimTest(mode, seed, changes).scenario.settings, ...pinned }
 }

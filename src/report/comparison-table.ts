@@ -1,6 +1,5 @@
 /** Builds the table that compares the configurations of a lab: one row each, with its verdict, availability and latency. */
 
-import type { DueLatency } from '../events/load-shortfall-types.ts'
 import { minSamplesFor } from '../util/percentile.ts'
 import { formatReportDuration } from './formats/reporter-phrases.ts'
 import { simulationNotes, titleWithSimulation } from './formats/simulation-phrases.ts'
@@ -35,7 +34,7 @@ function notesOf(suites: readonly SuiteResult[]): readonly string[] {
     `p50 and p99 cover the served requests, and need ${minSamplesFor(0.5)} and ${minSamplesFor(0.99)} of them.`,
   ]
   if (hasShortfall(suites)) notes.push(`${DUE_COLUMN} counts from when the load's rate made each request due.`)
-  if (hasShortfall(suites) && suites.some((suite) => dueLatencyOf(suite)?.isDueP99LowerBound))
+  if (hasShortfall(suites) && suites.some(({ requests }) => requests?.isDueP99LowerBound))
     notes.push('> marks a lower bound: over 1 % of the requests were never served.')
   for (const suite of suites.filter(({ round }) => round === 1))
     if (suite.shortfall !== undefined) notes.push(`${runName(suite)}: ${describeRate(suite.shortfall)}.`)
@@ -45,7 +44,6 @@ function notesOf(suites: readonly SuiteResult[]): readonly string[] {
     notes.push('changed: the lab used this value in place of the configured one.')
   if (suites.some((suite) => verdictsOf(suite).size === 0 && !hasEndedEarly(suite) && suite.skipped === undefined))
     notes.push('unknown: no check judged the history. Remove "checks: none", or add a "check".')
-  if (suites.some(lacksServiceTime)) notes.push('A result of an earlier version has no availability. Run its lab again.')
   if (suites.some(hasEndedEarly)) notes.push('* The lab ended early, so these figures cover only a part of it.')
   return [...notes, ...simulationNotes(suites)]
 }
@@ -94,7 +92,7 @@ function verdictCell(rounds: readonly SuiteResult[], checks: readonly string[]):
 /** The share is rounded down, so that 100% means all of the time. */
 function availabilityCell(rounds: readonly SuiteResult[]): string {
   const ms = sumOf(rounds, 'measuredMs')
-  if (ms === 0 || rounds.some(lacksServiceTime)) return NOT_MEASURED
+  if (ms === 0) return NOT_MEASURED
   return `${Math.floor(100 * (1 - sumOf(rounds, 'unservedMs') / ms))}% of ${formatReportDuration(ms)}`
 }
 
@@ -106,14 +104,9 @@ function latencyCell(rounds: readonly SuiteResult[], field: 'p50Ms' | 'p99Ms', f
 }
 
 function dueLatencyCell(rounds: readonly SuiteResult[]): string {
-  const figures = rounds.map(dueLatencyOf)
+  const figures = rounds.map(({ requests }) => requests)
   const sign = figures.some((figure) => figure?.isDueP99LowerBound) ? '>' : ''
   return sign + worstLatency(figures.flatMap((figure) => figure?.dueP99Ms ?? []))
-}
-
-/** A result of an earlier version has this figure only in its shortfall. */
-function dueLatencyOf({ shortfall, requests }: SuiteResult): Partial<DueLatency> | undefined {
-  return shortfall ?? requests
 }
 
 /** The column is left out if every load kept its rate, since it would repeat p99. */
@@ -129,10 +122,6 @@ function worstLatency(latenciesMs: readonly number[]): string {
 
 function sumOf(rounds: readonly SuiteResult[], field: 'total' | 'served' | 'measuredMs' | 'unservedMs'): number {
   return rounds.reduce((sum, { requests }) => sum + (requests?.[field] ?? 0), 0)
-}
-
-function lacksServiceTime({ requests }: SuiteResult): boolean {
-  return requests !== undefined && requests.measuredMs === undefined
 }
 
 function hasEndedEarly({ cases, skipped }: SuiteResult): boolean {

@@ -1,58 +1,8 @@
 /** Merges the results of a CI run that was split across several machines with `--shard`. */
-import { parseJsonObject } from '../util/io/json-lines.ts'
-import { boolean, fields, list, number, optional, text } from '../util/schema.ts'
 import { hasStrictWarning } from './exit-codes.ts'
-import { joinOmitted, type OmittedRounds } from './omitted-rounds.ts'
-import { isChaosCoverage, isSavedResult, isWarning, upgradeSuite } from './recording/saved-result-schema.ts'
-import type { RunResult, SuiteResult } from './result.ts'
+import { joinOmitted } from './omitted-rounds.ts'
+import type { RunResult } from './result.ts'
 import { distinctWarnings } from './run-warnings.ts'
-import type { ShortLabCoverage } from './short-lab-coverage.ts'
-import type { Caveat } from './warning.ts'
-
-type StoredRun = RunResult & { readonly searches?: readonly SuiteResult[] }
-
-const isRunResult = fields<StoredRun>({
-  version: text,
-  node: text,
-  platform: text,
-  startedAt: text,
-  patience: number,
-  suites: list(isSavedResult),
-  searches: optional(list(isSavedResult)),
-  warnings: optional(list(isWarning)),
-  strict: optional(boolean),
-  unwritten: optional(list(text)),
-  shards: optional(list(text)),
-  missing: optional(list(text)),
-  omitted: optional(
-    fields<OmittedRounds>({
-      passed: number,
-      chaos: optional(isChaosCoverage),
-      caveats: optional(list(fields<Caveat>({ name: text, notRuledOut: text }))),
-    }),
-  ),
-  shortLabs: optional(
-    list(
-      fields<ShortLabCoverage>({
-        name: text,
-        actions: list(text),
-        steps: list(text),
-        combinations: number,
-        covered: number,
-        missed: number,
-        undecided: number,
-      }),
-    ),
-  ),
-  ms: number,
-})
-
-export function parseRunResult(source: string): RunResult | null {
-  const run = parseJsonObject(source)
-  if (!isRunResult(run)) return null
-  const { searches = [], ...result } = run as unknown as StoredRun
-  return { ...result, suites: [...searches, ...result.suites.map(upgradeSuite)] }
-}
 
 /** Merges the results of a split CI run. Suites are ordered as in an unsplit run, and the duration is that of the longest part. */
 export function joinRuns(runs: readonly [RunResult, ...RunResult[]], missing: readonly string[] = []): RunResult {

@@ -25,7 +25,7 @@ export interface CommandResult {
   readonly actual: string
   /** For a command that answers with a program's output: the answer without that output. */
   readonly summary?: string
-  /** The verdicts of the checks that the command ran. Absent in the results of earlier versions. */
+  /** The verdicts of the checks that the command ran. Absent if it passed. */
   readonly verdicts?: readonly NamedVerdict[]
   /** The structured part of the answer of an `expect`, or of one that did not pass. For a failed `expect recovered` it is an `UnservedRequest`. */
   readonly facts?: ResultFacts
@@ -66,8 +66,8 @@ export interface Stall {
   readonly where: string
   /** True if the pause came from the user suspending the lab (ctrl-Z), and not from a stall of the host machine. */
   readonly stopped?: boolean
-  /** The lab time that passed meanwhile, which is less if lab time waited or stood still. Earlier versions gave it only with `stopped`. */
-  readonly labMs?: number
+  /** The lab time that passed meanwhile, which is less if lab time waited or stood still. */
+  readonly labMs: number
 }
 
 /** How lab time waited for a busy machine, once the cluster had started. */
@@ -225,10 +225,10 @@ export interface RequestSummary extends Partial<DueLatency> {
   /** The latency of the served requests; null if there were none. */
   readonly p50Ms: number | null
   readonly p99Ms: number | null
-  /** The time in which some client was sending requests. Absent in the results of earlier versions. */
-  readonly measuredMs?: number
+  /** The time in which some client was sending requests. Zero if nothing was measured. */
+  readonly measuredMs: number
   /** The part of `measuredMs` in which requests were not served within a second, weighted by the share of the clients that this hit. */
-  readonly unservedMs?: number
+  readonly unservedMs: number
 }
 
 /** An error in the words of a real server or its client, and the number of operations that ended with it. */
@@ -296,7 +296,7 @@ export interface SuiteResult {
   readonly notes?: readonly LabNote[]
   /** Set if a warning leaves the lab without a verdict. */
   readonly strict?: true
-  /** Absent if no cluster ran, and in the results of earlier versions. */
+  /** Absent if it was not recorded, as when no cluster ran. */
   readonly exercised?: Exercised
   /** The latest verdict of each check that the lab's commands ran, on any of its clusters. */
   readonly verdicts: readonly NamedVerdict[]
@@ -316,7 +316,7 @@ export interface SuiteResult {
   readonly ribbon: readonly HealthSpan[]
   /** Absent if no write went through an application. */
   readonly outage?: UserOutage
-  /** Present with `outage`, except in the results of earlier versions. */
+  /** Absent if no write through an application was counted. */
   readonly writeCounts?: WriteCounts
   /** How often a copy of the application ended by itself. Absent without an application. */
   readonly crashes?: number

@@ -14,22 +14,17 @@ export interface Span {
   readonly toNs: number
 }
 
-/** In real time, and in the results of earlier versions, a stall took as much lab time as host time. */
-export function labMsOf({ ms, labMs = ms }: Pick<Stall, 'ms' | 'labMs'>): number {
-  return labMs
-}
-
 export function significantStalls(stalls: readonly Stall[]): readonly Stall[] {
-  return stalls.filter((stall) => labMsOf(stall) >= SIGNIFICANT_STALL_MS)
+  return stalls.filter((stall) => stall.labMs >= SIGNIFICANT_STALL_MS)
 }
 
 /** Returns the longest stall, if it outlasted a timeout of this length. */
 export function stallLongerThan(stalls: readonly Stall[], timeoutMs: number): Stall | undefined {
-  return stalls.filter((stall) => labMsOf(stall) >= timeoutMs).toSorted((a, b) => labMsOf(b) - labMsOf(a))[0]
+  return stalls.filter((stall) => stall.labMs >= timeoutMs).toSorted((a, b) => b.labMs - a.labMs)[0]
 }
 
 export function spanOf(stall: Stall): Span {
-  return { fromNs: stall.time - labMsOf(stall) * 1e6, toNs: stall.time }
+  return { fromNs: stall.time - stall.labMs * 1e6, toNs: stall.time }
 }
 
 /** Returns how much of a period was taken by stalls. Several processes may report the same stall, which counts once. */

@@ -106,7 +106,7 @@ function verdictRows(suites: readonly SuiteResult[]): readonly VerdictRow[] {
   return [operations, ...names.map(row)]
 }
 
-/** Returns each check's verdict. A result of an earlier version has no verdicts on the whole history, only the latest ones. */
+/** Returns each check's verdict. A lab whose whole history was not judged, such as an interrupted one, has only the latest ones. */
 export function verdictsOf({ verdicts, historyVerdicts = verdicts, checks }: SuiteResult): ReadonlyMap<string, string> {
   const known = [...historyVerdicts, ...checks]
   const inOrderOfChecking = [...verdicts, ...checks, ...historyVerdicts].flatMap(

@@ -5,7 +5,7 @@ import { AppSpecError } from '../application/app-spec.ts'
 import { Lab } from '../lab/lab.ts'
 import { labComputer } from '../lab/run/host/lab-computer.ts'
 import type { Course } from '../lab/run/injected-services.ts'
-import { earlierSettings, optionsFromSettings, strictSettings } from '../lab/run/options-from-settings.ts'
+import { defaultChanges, optionsFromSettings, strictSettings } from '../lab/run/options-from-settings.ts'
 import { loadRecordedRun, modeToResume, type RecordedRun } from '../lab/run/resume/recorded-run-loader.ts'
 import { settingsForResume } from '../lab/run/resume/resume-settings.ts'
 import type { RunOptions } from '../lab/run/run-options.ts'
@@ -36,8 +36,8 @@ export interface LabRequest {
   readonly patience?: number
   /** See `RunOptions.realTime`. */
   readonly realTime?: boolean | undefined
-  /** See `RunOptions.hasEarlierDefaults`. */
-  readonly hasEarlierDefaults?: boolean | undefined
+  /** See `RunOptions.defaults`. */
+  readonly defaults?: RunOptions['defaults']
   /** With false, Maelstrom nodes get Maelstrom's own verdict. */
   readonly strict?: boolean | undefined
   /** Whether `splitbrain top` may attach. Defaults to true. */
@@ -70,7 +70,7 @@ export function runOptionsOf(
   const given = [request.settings ?? {}, settingsOfApp(request.app)].flatMap((settings) =>
     Object.entries(settings).map(([name, value]): SettingChange => ({ name, value })),
   )
-  given.unshift(...earlierSettings(mode, request.hasEarlierDefaults), ...strictSettings(mode, request.strict))
+  given.unshift(...defaultChanges(mode, request.defaults), ...strictSettings(mode, request.strict))
   if (request.nodes !== undefined) given.push({ name: 'nodes', value: String(request.nodes) })
   if (request.seed !== undefined) given.push({ name: 'seed', value: String(request.seed) })
   return {
@@ -79,7 +79,7 @@ export function runOptionsOf(
     baseDir: request.baseDir ?? process.cwd(),
     patience: request.patience ?? 1,
     realTime: request.realTime,
-    hasEarlierDefaults: request.hasEarlierDefaults,
+    defaults: request.defaults,
     attach: request.attach ?? true,
     // The code that runs lab files is imported on first use, to keep start-up short.
     services: { course: request.course, runLabFile: async (...args) => (await import('./run-labs.ts')).runLabFile(...args) },

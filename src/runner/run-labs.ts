@@ -6,7 +6,7 @@ import { writeSuiteResult } from '../lab/results/result-files.ts'
 import { Refusal } from '../lab/run/command-outcome.ts'
 import { labComputer } from '../lab/run/host/lab-computer.ts'
 import type { Course, LabFileRequest } from '../lab/run/injected-services.ts'
-import { earlierSettings, optionsFromSettings, strictSettings } from '../lab/run/options-from-settings.ts'
+import { defaultChanges, optionsFromSettings, strictSettings } from '../lab/run/options-from-settings.ts'
 import { markAsLatest, releaseRunFolder, removeRunFolder } from '../lab/run/recording/run-folder.ts'
 import type { RunOptions } from '../lab/run/run-options.ts'
 import { type RecordedAnswer, updateAnswers } from '../language/answers/answer-update.ts'
@@ -14,6 +14,7 @@ import { loadMode } from '../modes/load-mode.ts'
 import type { LoadedSchedule } from '../modes/load-schedule.ts'
 import { whyNotSimulated } from '../protocol/machine-mode.ts'
 import type { Mode } from '../protocol/mode.ts'
+import { PINNED_DEFAULTS } from '../protocol/pinned-defaults.ts'
 import { emptyRun } from '../report/empty-run.ts'
 import { exitOfSuite } from '../report/exit-codes.ts'
 import type { RunEvent, RunResult, SuiteResult } from '../report/result.ts'
@@ -325,11 +326,11 @@ export function runOptionsForLab(
     holdFolders,
     course,
     labDir = labFolderOf(source.file),
-    hasEarlierDefaults,
+    defaults,
     strict,
   }: Pick<RunLabsRequest, 'labDir' | 'seed' | 'bin' | 'binModes' | 'patience' | 'realTime' | 'baseDir' | 'holdFolders' | 'course'> &
     Pick<RunLabsRequest, 'strict'> &
-    Pick<RunOptions, 'hasEarlierDefaults'>,
+    Pick<RunOptions, 'defaults'>,
 ): RunOptions {
   const mode = modeOf(source, labRun)
   const ofFlags = [
@@ -343,11 +344,11 @@ export function runOptionsForLab(
   )
   if (clash !== undefined) throw new UsageError(`${source.file}: the configuration sets ${clash.name}. Leave out --${clash.name}`)
   // The solutions that students have handed in must win a challenge in every version.
-  const earlier = earlierSettings(mode, hasEarlierDefaults || labRun.challenge !== undefined)
+  const ofDefaults = defaultChanges(mode, labRun.challenge === undefined ? defaults : PINNED_DEFAULTS)
   try {
     return {
-      ...optionsFromSettings(mode, [...earlier, ...labRun.given, ...ofFlags, ...strictSettings(mode, strict)], labDir),
-      hasEarlierDefaults,
+      ...optionsFromSettings(mode, [...ofDefaults, ...labRun.given, ...ofFlags, ...strictSettings(mode, strict)], labDir),
+      defaults,
       labDir,
       labCommands: labRun.parts.flatMap((part) => (part.kind === 'lab' ? part.steps.map(({ command }) => command.text) : [])),
       baseDir: baseDir ?? process.cwd(),

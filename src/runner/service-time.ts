@@ -24,7 +24,7 @@ interface Period {
 export function measureServiceTime(
   clients: readonly (readonly TimedRequest[])[],
   faultsNs: readonly number[],
-): Required<Pick<RequestSummary, 'measuredMs' | 'unservedMs'>> {
+): Pick<RequestSummary, 'measuredMs' | 'unservedMs'> {
   const changes = clients
     .flatMap((requests) => periodsOf(requests, faultsNs))
     .flatMap(({ fromNs, toNs, hasService }) => [

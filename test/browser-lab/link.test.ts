@@ -2,6 +2,7 @@ import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { cardOf, isLine, linkOf, namesPictureAlone, parseLink, withView } from '../../src/browser-lab/run/link.ts'
 import { LIMITS, LINE_INPUTS, NUMBER_INPUTS, PLAIN_INPUTS, Refused, TICK_MS } from '../../src/browser-lab/run/recording.ts'
+import { PINNED_DEFAULTS } from '../../src/protocol/pinned-defaults.ts'
 import { codePoint } from '../code-point.ts'
 
 const END = 'until=1000&build=0.3.0-abc&hash=0123456789abcdef'
@@ -21,14 +22,14 @@ const recording = fc
     fc.array(fc.tuple(input, fc.nat(50))),
     fc.constantFrom(['0.3.0-1a2b3c4d', true], ['0.8.0-1a2b3c4d', true], ['0.8.0-1a2b3c4d', false], ['0.70.0-1a2b3c4d', false]),
   )
-  .map(([setup, steps, [build, hasEarlierDefaults]]) => {
+  .map(([setup, steps, [build, isOfEarlierBuild]]) => {
     let atMs = 0
     const inputs = steps.map(([one, ticks]) => {
       atMs += ticks * TICK_MS
       return { ...one, atMs }
     })
     const origin = { build, hash: '0123456789abcdef' }
-    return { setup: { ...setup, ...(hasEarlierDefaults && { hasEarlierDefaults }) }, inputs, untilMs: atMs + TICK_MS, origin }
+    return { setup: { ...setup, ...(isOfEarlierBuild && { defaults: PINNED_DEFAULTS }) }, inputs, untilMs: atMs + TICK_MS, origin }
   })
 
 describe('a link', () => {

@@ -7,7 +7,13 @@ import { lastEventsOf } from '../../src/tui/views/node/node-events.ts'
 import { runFolder } from '../report/run-folder-builder.ts'
 import { drawn, raft } from '../tui/views/scene-fixtures.ts'
 
-const stall = (time: number, ms: number): LabEvent => ({ time, type: 'stall', text: `your computer was busy for ${ms} ms: n1`, ms })
+const stall = (time: number, ms: number): LabEvent => ({
+  time,
+  type: 'stall',
+  text: `your computer was busy for ${ms} ms: n1`,
+  ms,
+  labMs: ms,
+})
 const note = (time: number): LabEvent => ({ time, type: 'note', text: 'n1 did something' })
 const BUSY = [stall(1, 60), note(2), stall(3, 90), note(4), stall(5, 70), note(6)]
 

@@ -91,10 +91,9 @@ test('a hundred servers in two halves are two sides', SLOW, () => {
   expect(seen(made).sides).toHaveLength(100)
 })
 
-test('a blocked link is recognised by its fields, and in an older recording by its description', () => {
+test('a blocked link is recognised by its fields, not by its description', () => {
   const sides = (link: { words: string; held?: boolean; loss?: number }): number =>
     networkSidesOf(['n1', 'n2'], [{ from: 'n1', to: 'n2', cut: false, ...link }]).sides.length
-  expect(['held, 5 ms', '5 ms, 100 % loss', '10 % loss'].map((words) => sides({ words }))).toEqual([2, 2, 1])
   expect(sides({ words: 'reworded', held: true, loss: 0 })).toBe(2)
   expect(sides({ words: 'reworded', held: false, loss: 1 })).toBe(2)
   expect(sides({ words: 'held', held: false, loss: 0.5 })).toBe(1)

@@ -107,9 +107,9 @@ test('a block lists its own stalls, and does not give them as the reason for a w
   const part = parsed.ok ? parsed.lab.runs[0]?.parts.find(({ kind }) => kind === 'lab') : undefined
   if (part?.kind !== 'lab' || part.steps[0] === undefined) throw new Error('the lab did not parse')
   const stalls = [
-    { time: 5, ms: 80, where: 'lab' },
-    { time: 6, ms: 900, where: 'n1' },
-    { time: 1e12, ms: 5_000, where: 'lab' },
+    { time: 5, ms: 80, labMs: 80, where: 'lab' },
+    { time: 6, ms: 900, labMs: 900, where: 'n1' },
+    { time: 1e12, ms: 5_000, labMs: 5_000, where: 'lab' },
   ]
   const judged = (answer: string) => {
     const draft = new BlockState('a.md', part, 'compare')

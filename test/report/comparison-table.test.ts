@@ -2,8 +2,8 @@ import { expect, test } from 'vitest'
 import { githubStepSummary } from '../../src/report/formats/github-actions.ts'
 import { toJson } from '../../src/report/formats/json.ts'
 import { textTables } from '../../src/report/formats/text-tables.ts'
+import { parseRunResult } from '../../src/report/recording/result-reader.ts'
 import type { SuiteResult } from '../../src/report/result.ts'
-import { parseRunResult } from '../../src/report/result-merge.ts'
 import { tablesOf } from '../../src/report/run-tables.ts'
 import { check, run, suite } from './result-fixtures.ts'
 
@@ -69,8 +69,8 @@ test('a table says why a history that no check has judged is unknown', () => {
   expect(notesOf(valid)).not.toContain('checks: none')
 })
 
-test('the result of an earlier version shows only what is certain', () => {
-  expect(rowOf({ requests: counts, verdicts: valid })).toMatchObject({
+test('a result without measured time or verdicts on the whole history shows only what is certain', () => {
+  expect(rowOf({ requests: { ...counts, measuredMs: 0, unservedMs: 0 }, verdicts: valid })).toMatchObject({
     verdict: 'linearizable unknown',
     availability: '–',
     served: '999/1000',

@@ -5,10 +5,12 @@ import { formatCompletion, formatWitnessEvents } from '../../src/checkers/explai
 import { failedCheck, failureLines } from '../../src/report/formats/reporter-phrases.ts'
 import { collectVerdicts } from '../../src/report/recording/check-verdicts.ts'
 import type { EventSummary, SavedResult } from '../../src/report/recording/model.ts'
+import { migrateSuite } from '../../src/report/recording/result-migration.ts'
 import type { CaseResult, NamedVerdict } from '../../src/report/result.ts'
 import { LabHistory } from '../checkers/transactions/lab-history.ts'
 import { checkEvents } from '../checkers/transactions/simulated-session.ts'
 import { emptyStory } from './recording/empty-summary-fixture.ts'
+import { suite } from './result-fixtures.ts'
 
 /** Each transaction reads the key that the next one writes. */
 function writeSkewOf(count: number) {
@@ -34,8 +36,8 @@ function stepThatAnswered(actual: string): CaseResult {
 test.each([
   [`fail expected: serializable, but serializable is invalid: ${verdict.why}`, true],
   ['fail expected: healthy, but it is degraded', false],
-])('the step that answered "%s" was failed by the check: %s', (actual, isBlamed) => {
-  const step = stepThatAnswered(actual)
+])('the stored step without verdicts that answered "%s" was failed by the check: %s', (actual, isBlamed) => {
+  const [step] = migrateSuite(suite({ cases: [stepThatAnswered(actual)] })).cases
   expect(failureLines(step, { reproduce: '' }).some((line) => line.includes('c0#1 before c1#1 (rw)'))).toBe(isBlamed)
   const summary: EventSummary = { ...emptyStory, checks: [{ name: 'serializable', atNs: 0, ...verdict }] }
   const [row] = collectVerdicts(summary, { cases: [step], checks: [] } as unknown as SavedResult, 100)

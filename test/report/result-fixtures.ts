@@ -33,7 +33,7 @@ export const failedBlock = block({
     { line: 22, command: 'get city', passed: false, expected: 'Oslo OR Bergen', actual: 'none', lateMs: 0, ms: 8 },
   ],
   events: [{ time: 1_204_000_000, type: 'note', text: 'n5 became leader, term 5' }],
-  stalls: [{ time: 1_100_000_000, ms: 900, where: 'lab' }],
+  stalls: [{ time: 1_100_000_000, ms: 900, labMs: 900, where: 'lab' }],
 })
 
 export function check(more: Partial<CheckResult> = {}): CheckResult {

@@ -2,12 +2,12 @@ import { expect, test } from 'vitest'
 import { dilationField } from '../../src/report/dilation.ts'
 import { significantStalls, stalledMs, stallLongerThan } from '../../src/report/stalls.ts'
 
-const stall = (endMs: number, ms: number, labMs?: number) => ({ time: endMs * 1e6, ms, where: 'lab', labMs })
+const stall = (endMs: number, ms: number, labMs = ms) => ({ time: endMs * 1e6, ms, where: 'lab', labMs })
 
-test('only the lab time of a stall counts, which is all of it in an older result', () => {
-  const [waitedFor, older] = [stall(1_000, 2_000, 200), stall(2_000, 300)]
-  expect(significantStalls([waitedFor, older])).toEqual([older])
-  expect([stallLongerThan([waitedFor, older], 100), stallLongerThan([waitedFor, older], 301)]).toEqual([older, undefined])
+test('only the lab time of a stall counts', () => {
+  const [waitedFor, inRealTime] = [stall(1_000, 2_000, 200), stall(2_000, 300)]
+  expect(significantStalls([waitedFor, inRealTime])).toEqual([inRealTime])
+  expect([stallLongerThan([waitedFor, inRealTime], 100), stallLongerThan([waitedFor, inRealTime], 301)]).toEqual([inRealTime, undefined])
 })
 
 test('stalls that overlap count once, and only within the period', () => {

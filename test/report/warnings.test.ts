@@ -8,8 +8,9 @@ import { withRepositoryPaths } from '../../src/report/formats/repository-paths.t
 import { describeExercised } from '../../src/report/formats/scope-phrases.ts'
 import { formatVerdictTable, progressLines } from '../../src/report/formats/terminal.ts'
 import { indexPage } from '../../src/report/page/index-page.ts'
+import { parseRunResult } from '../../src/report/recording/result-reader.ts'
 import type { RunResult, SuiteResult } from '../../src/report/result.ts'
-import { joinRuns, parseRunResult } from '../../src/report/result-merge.ts'
+import { joinRuns } from '../../src/report/result-merge.ts'
 import type { LabWarning } from '../../src/report/warning.ts'
 import { failedBlock, run, suite } from './result-fixtures.ts'
 

@@ -5,6 +5,7 @@
  * A handwritten link has no run, and its fields may have any order: `mode=dynamo&nodes=3&view=picture`, or `lesson=dynamo/cap&mode=dynamo&card=5`.
  */
 import { formatOutline, parseOutline } from '../../course/lessons/places/outline.ts'
+import type { ModeDefaults } from '../../protocol/pinned-defaults.ts'
 import {
   LIMITS,
   LINE_INPUTS,
@@ -28,7 +29,9 @@ const CUT_SHORT = 'The link is incomplete or damaged. Ask for the whole link'
 const PICTURE_ALONE = 'view=picture'
 /** A run that one of these builds began keeps its defaults. If a later build continues it, its link says so in a field. */
 const EARLIER_BUILD = /^0\.[0-7]\./
-const EARLIER_DEFAULTS = { defaults: '0.7' } as const
+const EARLIER_DEFAULTS_FIELD = { defaults: '0.7' } as const
+/** The defaults of those builds that have changed since. They are not added to the link's settings, which a `reset` to another mode drops. */
+const EARLIER_DEFAULTS: ModeDefaults = { dynamo: { routing: 'basic' }, memcache: { routing: 'basic' } }
 const LAB_FIELDS: readonly string[] = ['mode', 'lesson']
 const LESSON_NOTES: readonly string[] = ['card', 'finished', 'outline', 'word']
 /** The fields that only a recorded run has. A free lab has no lesson keys, so `retry` can be a mode's setting, as it is in gfs mode. */
@@ -47,7 +50,7 @@ export function linkOf({ setup, inputs, untilMs, origin, outline }: Recording): 
   }
   if (outline !== undefined) fields.append('outline', formatOutline(outline))
   const settings = 'mode' in setup ? setup.settings : undefined
-  const defaults = setup.hasEarlierDefaults && !EARLIER_BUILD.test(origin?.build ?? '') && EARLIER_DEFAULTS
+  const defaults = setup.defaults !== undefined && !EARLIER_BUILD.test(origin?.build ?? '') && EARLIER_DEFAULTS_FIELD
   const rest =
     origin === undefined ? settings : { until: String(untilMs), ...settings, ...defaults, build: origin.build, hash: origin.hash }
   for (const [name, value] of Object.entries(rest ?? {})) fields.append(name, value)
@@ -91,11 +94,11 @@ export function parseLink(fragment: string): Recording {
   if (fields.length > LIMITS.inputs) throw new Refused(`The link has over ${LIMITS.inputs} commands, which is the page's limit`)
   const inputs = fields.map(inputOf)
   if (inputs.some(({ atMs }, at) => atMs >= untilMs || atMs < (inputs[at - 1]?.atMs ?? 0))) throw new Refused(CUT_SHORT)
-  const own = settings.filter(([name, value]) => name !== 'defaults' || value !== EARLIER_DEFAULTS.defaults)
-  const hasEarlierDefaults = own.length < settings.length || EARLIER_BUILD.test(build)
+  const own = settings.filter(([name, value]) => name !== 'defaults' || value !== EARLIER_DEFAULTS_FIELD.defaults)
+  const isOfEarlierBuild = own.length < settings.length || EARLIER_BUILD.test(build)
   const outline = 'lesson' in lab ? parseOutline(Object.fromEntries(all).outline ?? '') : null
   return {
-    setup: { ...withSettings(lab, own), ...(hasEarlierDefaults && { hasEarlierDefaults }) },
+    setup: { ...withSettings(lab, own), ...(isOfEarlierBuild && { defaults: EARLIER_DEFAULTS }) },
     inputs,
     untilMs,
     origin: { build, hash },

@@ -195,12 +195,12 @@ export class RecordedRun {
 }
 
 async function openOn({ guest }: SimulatedLab, setup: Setup, { saver = NO_SAVER, baseDir }: RunOptions): Promise<OpenedLab> {
-  const { hasEarlierDefaults } = setup
+  const { defaults } = setup
   if ('mode' in setup) {
     const settings = { seed: String(DEFAULT_TIMING), ...setup.settings }
-    return { lab: await guest.openLab({ mode: setup.mode, settings, baseDir, hasEarlierDefaults }), player: null }
+    return { lab: await guest.openLab({ mode: setup.mode, settings, baseDir, defaults }), player: null }
   }
   const request = { file: setup.lesson, mode: setup.inMode ?? null, until: undefined, seed: null, patience: 1, baseDir, saver }
-  const { open, player } = await guest.prepareLesson({ ...request, hasEarlierDefaults })
+  const { open, player } = await guest.prepareLesson({ ...request, defaults })
   return { lab: await open(), player }
 }

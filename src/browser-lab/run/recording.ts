@@ -1,6 +1,7 @@
 /** A recording determines a run on the simulated computer: how it starts, and each input with its virtual time. */
 import type { Outline } from '../../course/lessons/places/outline.ts'
 import type { Place } from '../../course/lessons/places/place.ts'
+import type { ModeDefaults } from '../../protocol/pinned-defaults.ts'
 
 /** Inputs reach the run, and the page looks at it, only at multiples of this much virtual time. */
 export const TICK_MS = 20
@@ -22,8 +23,8 @@ export type Settings = Readonly<Record<string, string>>
 
 /** `inMode` chooses among the modes of a lesson. Without it, the lesson is played in its first. */
 export type Setup = ({ readonly mode: string; readonly settings?: Settings } | { readonly lesson: string; readonly inMode?: string }) & {
-  /** Set if the run was begun by version 0.7.0 or earlier. See `RunOptions.hasEarlierDefaults`. */
-  readonly hasEarlierDefaults?: true
+  /** See `RunOptions.defaults`. Only `parseLink` sets it. */
+  readonly defaults?: ModeDefaults
 }
 
 /** `do` gives a line to the lab, and `try` offers it to the lesson as the command that it asked for. */

@@ -85,7 +85,7 @@ export function mayBeLag({ check, kind }: Violation, ofRun: readonly Violation[]
 export function isSameViolation(sought: Violation, found: Violation): boolean {
   const isMissedWrite = [sought, found].every(({ kind }) => MISSED_WRITE.includes(kind))
   const isSameKind = sought.kind === null || sought.kind === UNEXPLAINED || sought.kind === found.kind || isMissedWrite
-  // An unexplained answer has no known cause. A rule has one only if a verdict names that rule, and only since 0.5.0.
+  // An unexplained answer has no known cause. A rule has one only if a verdict names that rule.
   const mayHaveAnyCause = sought.cause === null && (sought.kind === UNEXPLAINED || sought.check === INVARIANTS_CHECK)
   const isSameCause = sought.cause === found.cause || mayHaveAnyCause
   return sought.check === found.check && isSameKind && isSameCause

@@ -3,17 +3,16 @@
  * ShiViz visualiser.
  */
 
-import { join, relative } from 'node:path'
+import { relative } from 'node:path'
 import { explainCausalOrder } from '../../events/causality/happened-before.ts'
 import { type StampedEvent, StampedEventIndex } from '../../events/causality/stamped-events.ts'
-import { validateEvent } from '../../events/event-schema.ts'
+import { readEvents } from '../../events/stored/event-reader.ts'
 import { parseEventName } from '../../protocol/logical-timestamps.ts'
 import { needsMachinesMessage } from '../../protocol/machine-mode.ts'
 import { SHIVIZ_REGEX, shivizLog } from '../../report/formats/shiviz.ts'
 import { exit } from '../../util/exit-code-table.ts'
 import { writeFileAtomically } from '../../util/io/atomic-write.ts'
 import { commandHint } from '../../util/io/command-hint.ts'
-import { readJsonLines } from '../../util/io/json-lines.ts'
 import { UsageError } from '../../util/usage-error.ts'
 import { type CliContext, printLine } from '../context.ts'
 
@@ -34,7 +33,7 @@ export async function clocksCommand(
       `name two events to compare, or a file to export for ShiViz. Examples: ${commandHint('splitbrain clocks latest n1:42 n3:7')}, ${commandHint('splitbrain clocks latest --shiviz run.log')}`,
     )
   const folder = await context.modules.findRun(run)
-  const book = await loadEvents(join(folder, 'events.jsonl'), isComparison ? Number.POSITIVE_INFINITY : MAX_SHIVIZ_EVENTS)
+  const book = await loadEvents(folder, isComparison ? Number.POSITIVE_INFINITY : MAX_SHIVIZ_EVENTS)
   if (first !== undefined && second !== undefined)
     printLine(context.stdout, explainCausalOrder(requireEvent(book, first, folder), requireEvent(book, second, folder), book.all()).text)
   if (shiviz === undefined) return exit.passed
@@ -49,13 +48,12 @@ export async function clocksCommand(
   return exit.passed
 }
 
-async function loadEvents(path: string, maxEvents: number): Promise<StampedEventIndex> {
+async function loadEvents(folder: string, maxEvents: number): Promise<StampedEventIndex> {
   const book = new StampedEventIndex(maxEvents)
-  for await (const fields of readJsonLines(path, { lines: 0 })) {
-    const event = validateEvent(fields)
-    if (event?.type === 'started' && event.driver !== undefined)
+  for await (const event of readEvents(folder)) {
+    if (event.type === 'started' && event.driver !== undefined)
       throw new UsageError(`${needsMachinesMessage({ name: String(event.mode) }, 'clocks')}: their messages carry no logical clocks`)
-    if (event !== null) book.add(event)
+    book.add(event)
   }
   return book
 }

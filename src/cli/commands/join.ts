@@ -9,8 +9,9 @@ import { toJunit } from '../../report/formats/junit.ts'
 import { repositoryRoot, withRepositoryPaths } from '../../report/formats/repository-paths.ts'
 import { formatVerdictTable } from '../../report/formats/terminal.ts'
 import { indexPage } from '../../report/page/index-page.ts'
+import { parseRunResult } from '../../report/recording/result-reader.ts'
 import type { RunResult, SuiteResult } from '../../report/result.ts'
-import { joinRuns, parseRunResult } from '../../report/result-merge.ts'
+import { joinRuns } from '../../report/result-merge.ts'
 import { findSimSliceGaps, isSimReport, type SimReport, simTable } from '../../sim/cli/json-report.ts'
 import { simExitCode } from '../../sim/cli/sim-command.ts'
 import { coverageTable, isCovered, joinCoverage } from '../../sim/cli/situation-coverage.ts'
@@ -46,7 +47,7 @@ export function joinCommand(context: CliContext, paths: readonly string[], flags
 async function joinFiles(context: CliContext, paths: readonly string[], { report, csv }: JoinFlags): Promise<number> {
   const files = paths.map(readInput)
   const runs = files.flatMap(({ file, text }) => {
-    const run = parseRunResult(text)
+    const run = parseRunResult(text, file)
     return run === null ? [] : [{ file, folder: dirname(file), run }]
   })
   const simFiles = files.flatMap(({ file, text }) => parseSimReport(text).map((one) => ({ file, report: one })))

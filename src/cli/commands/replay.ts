@@ -96,6 +96,7 @@ async function openWithProgress({ stderr, terminal }: CliContext, path: string):
       stderr.write(`\rreading the run: ${Math.floor((bytes / totalBytes) * 100)} % of ${Math.round(totalBytes / 1e6)} MB `)
     })
   } catch (error) {
+    if (error instanceof UsageError) throw error
     throw new EnvironmentFailure(`${path} cannot be read: ${messageOf(error)}`)
   } finally {
     if (showedProgress) stderr.write('\r\x1b[K')

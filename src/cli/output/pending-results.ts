@@ -7,7 +7,8 @@ import { existsSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { CommanderError } from 'commander'
 import { exitOfError } from '../../report/exit-codes.ts'
-import { parseRunResult } from '../../report/result-merge.ts'
+import { parseRunResult } from '../../report/recording/result-reader.ts'
+import { attempt } from '../../util/attempt.ts'
 import { exit } from '../../util/exit-code-table.ts'
 import { readBounded } from '../../util/io/bounded-read.ts'
 import { isInput, isStoredFile, type Output, OutputRefused, refusalOf } from '../../util/io/output-guard.ts'
@@ -66,7 +67,8 @@ export class PendingResults {
 }
 
 function earlierPagesIn(folder: string): Output[] {
-  const suites = parseRunResult(storedText(join(folder, 'result.json')) ?? '')?.suites ?? []
+  // A result of a newer format is replaced like any other, so it must not end the command.
+  const suites = attempt(() => parseRunResult(storedText(join(folder, 'result.json')) ?? ''))?.suites ?? []
   return suites.flatMap(({ page }) => (page === undefined ? [] : [pageIn(folder, basename(page))]))
 }
 

@@ -29,7 +29,7 @@ export interface LessonLabRequest {
   readonly seed: string | null
   readonly patience: number
   readonly realTime?: boolean | undefined
-  readonly hasEarlierDefaults?: boolean | undefined
+  readonly defaults?: RunOptions['defaults']
   readonly baseDir?: string
   readonly saver: ProgressSaver
 }

@@ -18,7 +18,7 @@ export interface StampedEvent {
   readonly arrivedNs: number | null
 }
 
-/** Converts a traced message to a send event. Null for a record from an older version, which has no logical timestamp. */
+/** Converts a traced message to a send event. Null for a record without a logical timestamp. */
 export function stampedEventOfMessage([atUs, id, to, type, fate, tookUs, stamp]: MessageRecord): StampedEvent | null {
   if (stamp === undefined || stamp === '') return null
   const arrivedNs = fate === 'passed' ? (atUs + tookUs) * 1e3 : null

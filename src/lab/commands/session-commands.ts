@@ -25,7 +25,7 @@ import type { DashboardEndpoint } from '../attach/dashboard-socket.ts'
 import type { CommandScope } from '../context/command-context.ts'
 import { type CommandOutcome, fail, ok, Refusal, refused, report, unknown } from '../run/command-outcome.ts'
 import { labComputer } from '../run/host/lab-computer.ts'
-import { earlierSettings, optionsFromSettings } from '../run/options-from-settings.ts'
+import { defaultChanges, optionsFromSettings } from '../run/options-from-settings.ts'
 import type { RunOptions } from '../run/run-options.ts'
 import type { LabPort } from './lab-interface.ts'
 import { labTextOf, savableSession } from './saved-session.ts'
@@ -61,7 +61,7 @@ export async function executeReset(lab: LabPort, command: ResetCommand, line?: n
 /** Builds the options for `reset`. Reloads a user's protocol to pick up edits; if that fails, the cluster stays as it is. */
 async function optionsAfterReset(lab: LabPort, command: ResetCommand): Promise<RunOptions> {
   const { options, changed } = lab.run
-  const { baseDir, patience, realTime, holdFolder, files, labDir, labCommands, hasEarlierDefaults } = options
+  const { baseDir, patience, realTime, holdFolder, files, labDir, labCommands, defaults } = options
   const { source } = options.mode
   const wanted = command.mode ?? source?.path
   const mode =
@@ -77,10 +77,10 @@ async function optionsAfterReset(lab: LabPort, command: ResetCommand): Promise<R
     : options.given.filter(({ name }) => name === 'sync' || (name === 'nodes' && mode.source === undefined))
   const given: SettingChange[] = [...retained, { name: 'seed', value: String(options.seed) }, ...command.settings]
   if (command.nodes !== null) given.push({ name: 'nodes', value: String(command.nodes) })
-  const next = refuseOnUsageError(() => optionsFromSettings(mode, [...earlierSettings(mode, hasEarlierDefaults), ...given], labDir))
+  const next = refuseOnUsageError(() => optionsFromSettings(mode, [...defaultChanges(mode, defaults), ...given], labDir))
   await checkCanStart(next).catch((error) => Promise.reject(error instanceof EnvironmentFailure ? new Refusal(error.message) : error))
   const { speed } = lab.run.clock
-  const kept = { labDir, labCommands, baseDir, patience, realTime, holdFolder, files, hasEarlierDefaults }
+  const kept = { labDir, labCommands, baseDir, patience, realTime, holdFolder, files, defaults }
   return { ...next, ...kept, ...(speed < 1 && mode.driver === undefined && { speed }) }
 }
 

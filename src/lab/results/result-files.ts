@@ -82,7 +82,8 @@ function writeSessionResult(run: Run, { alwaysResults, warnings, exercised }: Se
     operations: operationCountsOf({ run }),
     ...serverResultOf(run),
     ribbon: healthTimelineOf({ run }, 0),
-    stalls: events.flatMap((event) => (event.type === 'stall' ? [stallOf(event, event.time)] : [])),
+    // The event that explains an election by a stall has no duration.
+    stalls: events.flatMap((event) => (event.type === 'stall' && typeof event.ms === 'number' ? [stallOf(event, event.time)] : [])),
     ...dilationField(run.dilation?.totals),
     ...shortfallField(run),
     incidents: [],

@@ -6,9 +6,9 @@ import type { SettingChange } from '../../language/command-ast.ts'
 import { describeProblemWithoutColumn } from '../../language/parser/parse-errors.ts'
 import { completeSettings, findSettingsConflict } from '../../language/setting-parser.ts'
 import { modes } from '../../modes/core-modes.ts'
-import { earlierDefaultsOf } from '../../protocol/earlier-defaults.ts'
 import type { Mode } from '../../protocol/mode.ts'
 import { WORKLOAD_CHECK } from '../../protocol/mode-checks.ts'
+import { defaultsForMode } from '../../protocol/pinned-defaults.ts'
 import { specialiseMode } from '../../protocol/specialise-mode.ts'
 import type { SyncMode } from '../../runtime/process/ipc-messages.ts'
 import { UsageError } from '../../util/usage-error.ts'
@@ -36,9 +36,9 @@ export function optionsFromSettings(mode: Mode, typed: readonly SettingChange[],
   }
 }
 
-/** Returns the settings that a run with `hasEarlierDefaults` is given before all others. */
-export function earlierSettings(mode: Mode, hasEarlierDefaults: boolean | undefined): readonly SettingChange[] {
-  return hasEarlierDefaults === true ? Object.entries(earlierDefaultsOf(mode)).map(([name, value]) => ({ name, value })) : []
+/** Returns the settings that a run with `RunOptions.defaults` is given before all others. */
+export function defaultChanges(mode: Mode, defaults: RunOptions['defaults'] = {}): readonly SettingChange[] {
+  return Object.entries(defaultsForMode(mode, defaults)).map(([name, value]) => ({ name, value }))
 }
 
 /** Maelstrom mode holds strictness as a setting, since its check depends on it. `strict` is the flag or option that the user gave, if any. */

@@ -3,6 +3,7 @@
 import type { SettingChange } from '../../language/command-ast.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { Mode, Settings } from '../../protocol/mode.ts'
+import type { ModeDefaults } from '../../protocol/pinned-defaults.ts'
 import type { SyncMode } from '../../runtime/process/ipc-messages.ts'
 import type { LabServices } from './injected-services.ts'
 import type { RecordedRun } from './resume/recorded-run-loader.ts'
@@ -37,8 +38,8 @@ export interface RunOptions {
   readonly probe?: boolean
   /** Whether this is an attempt at a challenge, which must repeat exactly after any earlier run. */
   readonly isChallenge?: true
-  /** Whether a setting that is not given takes its value from `earlierDefaultsOf`, also after a `reset` to another mode. */
-  readonly hasEarlierDefaults?: boolean | undefined
+  /** Values that replace the defaults of bundled modes, also after a `reset` to another mode. */
+  readonly defaults?: ModeDefaults | undefined
   /** Whether dashboards may attach. Defaults to true. */
   readonly attach?: boolean
   /** Protects the run folder from pruning after the run closes, until `releaseRunFolder` is called. */

@@ -145,9 +145,7 @@ export function failedCheck(result: CaseResult): { readonly name: string; readon
   return verdict?.verdict === 'invalid' && command !== null && foundViolation(command, name) ? { name, verdict } : null
 }
 
-function foundViolation({ verdicts, actual }: CommandResult, check: string): boolean {
-  // The result of an earlier version has only the answer's text.
-  if (verdicts === undefined) return actual.includes(`${check} is invalid`) || actual.includes(`${check}: invalid`)
+function foundViolation({ verdicts = [] }: CommandResult, check: string): boolean {
   return verdicts.some(({ name, verdict }) => name === check && verdict === 'invalid')
 }
 

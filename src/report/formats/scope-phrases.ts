@@ -55,7 +55,7 @@ export function chaosCoverageLines({ suites, omitted }: Pick<RunResult, 'suites'
   const rows = {
     'faults that struck': counted(struck),
     'the longest of each kind': longest,
-    // Results of earlier versions have neither durations nor failovers.
+    // Failovers are counted together with the durations, so without those their number is not known.
     'failovers seen': longest.length === 0 ? [] : [failovers === 0 ? NO_FAILOVER : String(failovers)],
     'actions that succeeded': Object.entries(actions).map(([name, { runs, successes }]) => `${name} ${successes} of ${runs}`),
     'turns in which one node after another was the victim': turns === 0 ? [] : [String(turns)],

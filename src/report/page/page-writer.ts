@@ -3,15 +3,17 @@
 import { mkdirSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import { Worker } from 'node:worker_threads'
+import { messageOf } from '../../util/error-message.ts'
 import { bundlePath } from '../../util/io/bundle-paths.ts'
 import { EnvironmentFailure, systemReasonOf } from '../../util/io/environment-errors.ts'
+import { UsageError } from '../../util/usage-error.ts'
 import { requireRunFolder } from '../run-lookup.ts'
 import type { SharingOptions } from '../sharing/shared-view.ts'
 import type { PageRequest } from './render-worker.ts'
 
 /**
- * Writes a run's HTML page and returns its size in bytes. Rejects with RunNotFound (no run in the folder) or EnvironmentFailure (write
- * failed).
+ * Writes a run's HTML page and returns its size in bytes. Rejects with RunNotFound (no run in the folder), UsageError (a newer
+ * format) or EnvironmentFailure (write failed).
  */
 export function writePage(folder: string, file: string, sharing: SharingOptions = {}): Promise<number> {
   return new PreparedPage(folder, file, sharing).write()
@@ -44,6 +46,8 @@ export class PreparedPage {
       this.#thread.worker.postMessage('render')
       return await this.#thread.bytes
     } catch (cause) {
+      // An error of the thread keeps its code, but not its class.
+      if (Object(cause).code === 'usage') throw new UsageError(messageOf(cause))
       throw new EnvironmentFailure(`the report ${this.#file} cannot be written: ${systemReasonOf(cause)}`, cause)
     }
   }

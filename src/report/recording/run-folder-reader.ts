@@ -1,14 +1,15 @@
 /** Reads a run folder into the data for its report. Files are read again, since the time windows to draw are known only after one pass. */
 
 import { basename, join, resolve } from 'node:path'
-import { validateEvent } from '../../events/event-schema.ts'
 import type { EventOf, KnownEvent } from '../../events/event-types.ts'
 import { type SavedSteps, STEPS_FILE } from '../../events/saved-steps.ts'
+import { EVENTS_FILE } from '../../events/stored/event-format.ts'
+import { readEvents } from '../../events/stored/event-reader.ts'
 import { isEarlierWrite } from '../../history/earlier-run-writes.ts'
 import { WRITE } from '../../models/id-workload.ts'
 import { attempt } from '../../util/attempt.ts'
 import { readBounded } from '../../util/io/bounded-read.ts'
-import { asString, lastTimeNs, readJsonLineBatches, readJsonLines, type SkippedLines } from '../../util/io/json-lines.ts'
+import { asString, lastTimeNs, readJsonLineBatches, type SkippedLines } from '../../util/io/json-lines.ts'
 import { OutageTracker } from '../outage.ts'
 import { isRunOpen } from '../run-lookup.ts'
 import { pathsOf, withoutOutput } from '../sharing/shared-result.ts'
@@ -34,7 +35,7 @@ import { operationIdentity, shownOperationReader } from './operation-pairing.ts'
 import { type DetailBudget, FULL_BUDGET } from './page-size-limits.ts'
 import { PartitionTracker } from './partition-periods.ts'
 import { explainRealRun } from './real-run/explanation.ts'
-import { parseSavedResult } from './saved-result-schema.ts'
+import { readSavedResult } from './result-reader.ts'
 import { explainSavedSteps, parseSavedSteps } from './saved-steps-explanation.ts'
 import { overviewOf } from './timeline-overview.ts'
 
@@ -49,7 +50,7 @@ export async function readRecording(
   sharing: SharingOptions = {},
 ): Promise<ReportData> {
   const view = await sharedViewOf(folder, sharing)
-  const files = { events: join(folder, 'events.jsonl'), history: join(folder, 'history.jsonl') }
+  const files = { events: join(folder, EVENTS_FILE), history: join(folder, 'history.jsonl') }
   const unread: SkippedLines = { lines: 0 }
   const endNs = Math.max(await lastTimeNs(files.events), await lastTimeNs(files.history))
   const tracks = new ClientTracks(endNs, budget.operationsPerClient)
@@ -72,7 +73,7 @@ export async function readRecording(
   const partitions = new PartitionTracker(budget.cuts)
   let appCopies: readonly string[] = []
   let firstMessageNs: number | undefined
-  for await (const event of eventsIn(files.events, unread, view)) {
+  for await (const event of eventsIn(folder, unread, view)) {
     if (event.type === 'messages') firstMessageNs ??= event.records.map(([atUs]) => atUs * 1e3).find((ns) => ns >= (firstOperationNs ?? 0))
     if (event.type === 'started') appCopies = appCopiesOf(event)
     summariser.onEvent(event)
@@ -81,13 +82,13 @@ export async function readRecording(
   const story = summariser.summary()
   // A run writes its result before it gives up its folder, so one that ends right now is not taken for killed.
   const isOpen = isRunOpen(folder)
-  const stored = parseSavedResult(await readOrNull(join(folder, 'result.json')))
+  const stored = readSavedResult(folder)
   const result = stored && withoutOutput(stored, view)
   const judgements = collectVerdicts(story, result, budget.witness)
   const notable = notableMoments(story, judgements.filter(isViolation))
   const moments = notable.length > 0 || firstMessageNs === undefined ? notable : [firstMessagesMoment(firstMessageNs)]
   const { windows, left, violationsLeft } = chooseWindows(moments, endNs, budget.windows, budget.violationWindows)
-  const events = eventsIn(files.events, { lines: 0 }, view)
+  const events = eventsIn(folder, { lines: 0 }, view)
   const explained = await explainRealRun({ story, result, judgements }, events, operations(), budget.hiddenMessages)
   const saved = await readSavedSteps(folder, unread)
   const tracker = new OutageTracker(result?.outage?.allowances)
@@ -108,7 +109,7 @@ export async function readRecording(
     judgements,
     explanation: saved === null ? explained : { ...explained, ...explainSavedSteps(saved, budget.steps) },
     hasSavedSteps: saved !== null,
-    closeUps: await readWindowDetails(eventsIn(files.events, { lines: 0 }, view), operations(), windows, story, judgements, budget),
+    closeUps: await readWindowDetails(eventsIn(folder, { lines: 0 }, view), operations(), windows, story, judgements, budget),
     windowsLeft: left,
     violationWindowsLeft: violationsLeft,
     unread: unread.lines,
@@ -118,12 +119,11 @@ export async function readRecording(
 
 /** A run that has no event `started` may have failed to start another program. */
 async function sharedViewOf(folder: string, sharing: SharingOptions): Promise<SharedView> {
-  const result = parseSavedResult(await readOrNull(join(folder, 'result.json')))
+  const result = readSavedResult(folder)
   const paths = [resolve(folder), ...(result === null ? [] : pathsOf(result))]
-  for await (const fields of readJsonLines(join(folder, 'events.jsonl'), { lines: 0 })) {
-    const event = fields.type === 'started' ? (validateEvent(fields) as EventOf<'started'> | null) : null
-    if (event === null) continue
-    const { driver, settings = {}, source, folder: labFolder } = event
+  for await (const event of readEvents(folder)) {
+    if (event.type !== 'started') continue
+    const { driver, settings = {}, source, folder: labFolder } = event as EventOf<'started'>
     return new SharedView({ ...sharing, isForeign: driver !== undefined, settings, paths: [...paths, source, asString(labFolder)] })
   }
   return new SharedView({ ...sharing, isForeign: result === null || result.driver !== undefined, settings: result?.settings ?? {}, paths })
@@ -143,11 +143,9 @@ async function readUsers(
 }
 
 /** Yields the valid events, also those of types that `KnownEvent` does not list. The others count as unread. */
-async function* eventsIn(path: string, unread: SkippedLines, view: SharedView): AsyncGenerator<KnownEvent> {
-  for await (const fields of readJsonLines(path, unread)) {
-    const event = validateEvent(fields)
-    if (event === null) unread.lines += 1
-    const shared = event && view.event(event as KnownEvent)
+async function* eventsIn(folder: string, unread: SkippedLines, view: SharedView): AsyncGenerator<KnownEvent> {
+  for await (const event of readEvents(folder, unread)) {
+    const shared = view.event(event as KnownEvent)
     if (shared !== null) yield shared
   }
 }

@@ -1,11 +1,12 @@
-/** Validates a run folder's `result.json`, down to every field and list item that a page reads. An invalid file is treated as missing. */
+/** Validates stored results, down to every field and list item that a page reads. The fields that a migration adds are optional here. */
 
 import type { DependencyCycle, Verdict } from '../../checkers/checker.ts'
 import type { Evidence } from '../../checkers/evidence.ts'
 import type { LoadShortfall } from '../../events/load-shortfall-types.ts'
-import { asJsonObject, parseJsonObject } from '../../util/io/json-lines.ts'
+import { asJsonObject } from '../../util/io/json-lines.ts'
 import { boolean, fields, isObject, list, nullable, number, oneOf, optional, recordOf, text } from '../../util/schema.ts'
 import type { ActionCount, ChaosCoverage, Exercised, StruckFault } from '../exercised.ts'
+import type { OmittedRounds } from '../omitted-rounds.ts'
 import type {
   Allowance,
   CaseResult,
@@ -19,13 +20,16 @@ import type {
   Incident,
   NamedVerdict,
   RequestSummary,
+  RunResult,
   SearchCoverage,
   Stall,
+  SuiteResult,
   UserOutage,
   WriteCounts,
 } from '../result.ts'
 import { SYMPTOMS } from '../result.ts'
-import type { LabWarning } from '../warning.ts'
+import type { ShortLabCoverage } from '../short-lab-coverage.ts'
+import type { Caveat, LabWarning } from '../warning.ts'
 import type { SavedResult } from './model.ts'
 import { parseHistoryEvent } from './operation-pairing.ts'
 
@@ -96,7 +100,7 @@ const check = fields<CheckResult>({
 
 const allowance = fields<Allowance>({ cause: oneOf('warm-up', 'usual', 'slow-link'), fromNs: number, toNs: number, ns: number })
 
-export const isChaosCoverage = fields<ChaosCoverage>({
+const isChaosCoverage = fields<ChaosCoverage>({
   struck: recordOf(number),
   excluded: recordOf(text),
   onRequest: optional(list(text)),
@@ -114,7 +118,7 @@ const exercised = fields<Exercised>({
 })
 
 /** Accepts any code, so that the result of a later version opens. */
-export const isWarning = fields<LabWarning>({ code: text, message: text, file: optional(text), line: optional(number) })
+const isWarning = fields<LabWarning>({ code: text, message: text, file: optional(text), line: optional(number) })
 
 /** Validates a checker's verdict, as a `check` event holds it. */
 export const isVerdict = fields<Verdict>(verdictFields) as (value: unknown) => value is Verdict
@@ -229,19 +233,41 @@ export const isSavedResult = fields<SavedResult>({
   platform: optional(text),
 })
 
-export function parseSavedResult(source: string | null): SavedResult | null {
-  const result = source === null ? null : parseJsonObject(source)
-  return isSavedResult(result) ? upgradeSuite(result as unknown as SavedResult) : null
-}
+export type StoredRun = RunResult & { readonly searches?: readonly SuiteResult[] }
 
-/**
- * Upgrades block results saved by an earlier release, which lack `failedIndex`. The failed command is recognised by its text at the start
- * of `why`.
- */
-export function upgradeSuite<Suite extends { readonly cases: readonly CaseResult[] }>(suite: Suite): Suite {
-  const cases = suite.cases.map((result) => {
-    const failedIndex = result.commands.findIndex(({ passed, command }) => !passed && result.why?.startsWith(`${command}: `))
-    return failedIndex < 0 ? result : { ...result, failedIndex: result.failedIndex ?? failedIndex }
-  })
-  return { ...suite, cases }
-}
+/** Validates the output of `--json`, which is also the `result.json` of a report folder. */
+export const isStoredRun = fields<StoredRun>({
+  version: text,
+  node: text,
+  platform: text,
+  startedAt: text,
+  patience: number,
+  suites: list(isSavedResult),
+  searches: optional(list(isSavedResult)),
+  warnings: optional(list(isWarning)),
+  strict: optional(boolean),
+  unwritten: optional(list(text)),
+  shards: optional(list(text)),
+  missing: optional(list(text)),
+  omitted: optional(
+    fields<OmittedRounds>({
+      passed: number,
+      chaos: optional(isChaosCoverage),
+      caveats: optional(list(fields<Caveat>({ name: text, notRuledOut: text }))),
+    }),
+  ),
+  shortLabs: optional(
+    list(
+      fields<ShortLabCoverage>({
+        name: text,
+        actions: list(text),
+        steps: list(text),
+        combinations: number,
+        covered: number,
+        missed: number,
+        undecided: number,
+      }),
+    ),
+  ),
+  ms: number,
+})

@@ -8,11 +8,13 @@ import type { LabEvent, SampledStatusRow } from '../../events/event-types.ts'
 import { FOLDER_SCHEDULE, formatSavedSteps, STEPS_FILE } from '../../events/saved-steps.ts'
 import { startingNode } from '../../events/scene/scene.ts'
 import type { RunDescription, RunMoment } from '../../events/simulated-run-data.ts'
+import { EVENTS_FILE, EVENTS_HEADER } from '../../events/stored/event-format.ts'
 import { packageVersion } from '../../package.ts'
 import { isNode } from '../../protocol/endpoint-ids.ts'
 import { writeFileAtomically } from '../../util/io/atomic-write.ts'
 import { EnvironmentFailure, systemReasonOf } from '../../util/io/environment-errors.ts'
 import { isFolder } from '../../util/io/is-folder.ts'
+import { RESULT_FORMAT } from '../formats/json.ts'
 import type { CheckResult } from '../result.ts'
 import type { SavedResult } from './model.ts'
 
@@ -55,9 +57,12 @@ export function writeRunFiles(folder: string, run: RunDescription): void {
     writeFileAtomically(join(folder, MARK_FILE), '')
     if (run.steps) writeFileAtomically(join(folder, STEPS_FILE), formatSavedSteps(run.steps))
     if (run.scheduleText) writeFileAtomically(join(folder, FOLDER_SCHEDULE), run.scheduleText)
-    writeFileAtomically(join(folder, 'events.jsonl'), lines(eventsOf(run)))
+    writeFileAtomically(join(folder, EVENTS_FILE), lines([EVENTS_HEADER, ...eventsOf(run)]))
     writeFileAtomically(join(folder, 'history.jsonl'), lines(run.history))
-    writeFileAtomically(join(folder, 'result.json'), lines([{ ...resultOf(run, folder), version: packageVersion() }]))
+    writeFileAtomically(
+      join(folder, 'result.json'),
+      lines([{ format: RESULT_FORMAT, ...resultOf(run, folder), version: packageVersion() }]),
+    )
     // The files of an earlier run that this one has not replaced would no longer match.
     const outdated = ['report.html', ...(run.steps ? [] : [STEPS_FILE]), ...(run.scheduleText ? [] : [FOLDER_SCHEDULE])]
     for (const name of outdated) rmSync(join(folder, name), { force: true })

@@ -47,7 +47,7 @@ function blockWithoutOutput(block: CaseResult, view: SharedView): CaseResult {
 
 function commandWithoutOutput(result: CommandResult): CommandResult {
   if (!answersWithOutput(result.command)) return result
-  // A result of an earlier version does not tell our words from the program's.
+  // Only a summary is known to hold none of the program's words.
   const { summary = OMITTED, ...rest } = result
   return { ...rest, expected: result.expected === null ? null : OMITTED, actual: summary }
 }

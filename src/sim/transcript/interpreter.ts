@@ -1,7 +1,8 @@
 /** Executes a transcript's commands, written in the style of the lab language, on a simulated cluster, and collects the output rows. */
-import { earlierDefaultsOf } from '../../protocol/earlier-defaults.ts'
+
 import { nodeIds } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId, InspectQuery } from '../../protocol/machine.ts'
+import { defaultsForMode, PINNED_DEFAULTS } from '../../protocol/pinned-defaults.ts'
 import { MS, SECOND } from '../../protocol/time.ts'
 import { parseDuration } from '../../util/units.ts'
 import { applyFaultAction, type FaultAction } from '../nemesis/fault-actions.ts'
@@ -51,7 +52,7 @@ export class TranscriptInterpreter {
   constructor(mode: SimulatedMode, { nodes = '3', seed = '1', bug = 'none', preset = '', ...given }: CommandOptions) {
     if (!/^[1-9]$/.test(nodes)) throw new TranscriptError(`nodes=${nodes}: the cluster of a transcript must have 1 to 9 servers`)
     const ids = nodeIds(Number(nodes))
-    const defaults = { ...defaultSettings(mode), ...earlierDefaultsOf(mode), ...mode.presets[preset] }
+    const defaults = { ...defaultSettings(mode), ...defaultsForMode(mode, PINNED_DEFAULTS), ...mode.presets[preset] }
     const unknown = Object.keys(given).find((name) => !Object.hasOwn(defaults, name))
     if (unknown !== undefined) throw new TranscriptError(`${mode.name} has no setting ${unknown}`)
     this.#mode = mode

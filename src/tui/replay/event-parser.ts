@@ -1,19 +1,11 @@
 /** Parses a line of events.jsonl, and adds display text to events that were recorded without it. */
-import { validateEvent } from '../../events/event-schema.ts'
 import type { LabEvent } from '../../events/event-types.ts'
+import type { EventDecoder } from '../../events/stored/event-reader.ts'
+import { parseJsonObject } from '../../util/io/json-lines.ts'
 
-/** Parses one recorded event. Returns null for a malformed line, such as the truncated last line of a killed run. */
-export function parseEventLine(line: string): LabEvent | null {
-  const event = validateEvent(tryParseJson(line))
-  return event === null ? null : withText(event)
-}
-
-function tryParseJson(line: string): unknown {
-  try {
-    return JSON.parse(line)
-  } catch {
-    return null
-  }
+/** Returns the events of one line, or null for a malformed line, such as the truncated last line of a killed run. */
+export function parseEventLine(line: string, decoder: EventDecoder): readonly LabEvent[] | null {
+  return decoder.decode(parseJsonObject(line))?.map(withText) ?? null
 }
 
 /**

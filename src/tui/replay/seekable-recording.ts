@@ -6,6 +6,7 @@ import { closeSync, createReadStream, fstatSync, openSync, readSync } from 'node
 import type { LabEvent } from '../../events/event-types.ts'
 import { emptyScene, type Scene, startingNode } from '../../events/scene/scene.ts'
 import { reduceScene } from '../../events/scene/scene-reducer.ts'
+import { EventDecoder } from '../../events/stored/event-reader.ts'
 import { LineSplitter } from '../../util/io/line-splitter.ts'
 import type { SceneSource } from '../screen/types.ts'
 import { parseEventLine } from './event-parser.ts'
@@ -38,6 +39,8 @@ interface Position {
 }
 
 interface RecordingIndex {
+  /** It has read the file's format, so it can decode any segment. */
+  readonly decoder: EventDecoder
   readonly places: readonly Checkpoint[]
   readonly size: number
   /** The earliest displayed state of the run that names the mode and the nodes. */
@@ -143,12 +146,12 @@ export class Recording implements SceneSource {
   #loadSegment(place: number): readonly LabEvent[] {
     const cached = this.#segments.get(place)
     if (cached !== undefined) return cached
-    const { places, size } = this.#index
+    const { places, size, decoder } = this.#index
     const from = places[place]?.offset ?? size
     const buffer = Buffer.alloc((places[place + 1]?.offset ?? size) - from)
     const lines = new LineSplitter({ offset: from })
     const segmentLines = [...lines.feed(buffer.subarray(0, readSync(this.#file, buffer, 0, buffer.length, from))), lines.rest()]
-    const events = segmentLines.map((line) => (line?.text ? parseEventLine(line.text) : null)).filter((event) => event !== null)
+    const events = segmentLines.flatMap((line) => parseEventLine(line?.text ?? '', decoder) ?? [])
     const oldest = this.#segments.size >= CACHED_SEGMENTS ? this.#segments.keys().next().value : undefined
     if (oldest !== undefined) this.#segments.delete(oldest)
     this.#segments.set(place, events)
@@ -183,7 +186,7 @@ async function buildIndex(
   progress: (bytes: number, totalBytes: number) => void,
   limits: RecordingLimits,
 ): Promise<RecordingIndex> {
-  const builder = new IndexBuilder(limits)
+  const builder = new IndexBuilder(new EventDecoder(path), limits)
   const lines = new LineSplitter()
   if (size > 0) {
     let bytes = 0
@@ -199,6 +202,7 @@ async function buildIndex(
 }
 
 class IndexBuilder {
+  readonly #decoder: EventDecoder
   readonly #limits: RecordingLimits
   readonly #landmarks: Landmark[] = []
   /**
@@ -214,7 +218,8 @@ class IndexBuilder {
   #droppedLandmarks = 0
   #unreadableLines = 0
 
-  constructor(limits: RecordingLimits) {
+  constructor(decoder: EventDecoder, limits: RecordingLimits) {
+    this.#decoder = decoder
     this.#limits = limits
     this.#spacing = limits.spacing
   }
@@ -222,9 +227,9 @@ class IndexBuilder {
   /** Indexes one line of the event file. `next` is the byte offset of the following line. */
   addLine(text: string | null, next: number): void {
     if (text?.trim() === '') return
-    const event = text === null ? null : parseEventLine(text)
-    if (event === null) this.#unreadableLines++
-    else {
+    const events = text === null ? null : parseEventLine(text, this.#decoder)
+    if (events === null) this.#unreadableLines++
+    for (const event of events ?? []) {
       const scene = reduceScene(this.#scene, event)
       for (const landmark of landmarksOf(this.#scene, scene, event, this.#lastFailure)) this.#addLandmark(landmark)
       if (scene.mode !== '') this.#opening ??= scene
@@ -235,6 +240,7 @@ class IndexBuilder {
 
   build(size: number): RecordingIndex {
     return {
+      decoder: this.#decoder,
       places: this.#checkpoints,
       size,
       opening: this.#opening ?? EMPTY,

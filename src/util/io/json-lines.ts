@@ -1,4 +1,5 @@
 /** Streams a JSON Lines file one object at a time, and checks the types of parsed JSON values. */
+import { createReadStream, existsSync } from 'node:fs'
 import { open } from 'node:fs/promises'
 import { type Line, LineSplitter } from './line-splitter.ts'
 
@@ -19,8 +20,7 @@ export async function* readJsonLines(path: string, skipped: SkippedLines): Async
 
 /** Like `readJsonLines`, but yields the objects of each chunk of the file together. On a long file, that saves a promise for each line. */
 export async function* readJsonLineBatches(path: string, skipped: SkippedLines): AsyncGenerator<readonly JsonObject[], undefined> {
-  const file = await open(path, 'r').catch(() => null)
-  if (file === null) return undefined
+  if (!existsSync(path)) return undefined
   const lines = new LineSplitter()
   const parse = (batch: Iterable<Line>): JsonObject[] => {
     const objects: JsonObject[] = []
@@ -33,7 +33,7 @@ export async function* readJsonLineBatches(path: string, skipped: SkippedLines):
     return objects
   }
   // The stream decodes whole chunks, which is faster than decoding each line.
-  for await (const chunk of file.createReadStream({ encoding: 'utf8' })) yield parse(lines.feed(chunk))
+  for await (const chunk of createReadStream(path, { encoding: 'utf8' })) yield parse(lines.feed(chunk))
   const rest = lines.rest()
   if (rest !== null) yield parse([rest])
   return undefined

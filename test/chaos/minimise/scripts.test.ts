@@ -95,10 +95,10 @@ it.each([
   expect(textsOf(scriptOf(commands, true))).toEqual(expected)
 })
 
-it('finds the end of a timed sleep in the run of an earlier version', () => {
+it('finds the end of a timed sleep', () => {
   const events = [
     { type: 'fault', time: 0, command: 'sleep n2' },
-    { type: 'undone', time: 3e8, text: 'n2 woke' },
+    { type: 'undone', time: 3e8, command: 'wake n2' },
   ]
   const [, end] = recordedSteps(events, cluster.mode, () => null)
   expect(end).toMatchObject({ role: 'repair', command: { name: 'wake', sides: [['n2']] }, beginMs: 300, ends: [0] })

@@ -9,7 +9,8 @@ import { freshFolder } from '../real-lab.ts'
 function stream(): { readonly events: EventStream; lines(): readonly string[] } {
   const path = join(freshFolder(), 'events.jsonl')
   let time = 0
-  const lines = (): readonly string[] => readFileSync(path, 'utf8').split('\n').slice(0, -1)
+  // The first line is the header.
+  const lines = (): readonly string[] => readFileSync(path, 'utf8').split('\n').slice(1, -1)
   return { events: new EventStream(path, () => ++time), lines }
 }
 

@@ -8,7 +8,7 @@ it('a duration that rounds to 60 seconds carries over into minutes', () => {
 })
 
 it('of many host stalls, the longest are listed in time order', () => {
-  const stalls = [300, 900, 200, 400, 500, 260].map((ms, at) => ({ time: at * 1e9, ms, where: 'lab' }))
+  const stalls = [300, 900, 200, 400, 500, 260].map((ms, at) => ({ time: at * 1e9, ms, labMs: ms, where: 'lab' }))
   expect(stallLines(stalls)).toEqual([
     'the machine stalled 900 ms (lab, +1.000s)',
     'the machine stalled 400 ms (lab, +3.000s)',
@@ -16,7 +16,9 @@ it('of many host stalls, the longest are listed in time order', () => {
     'and 2 more stalls, all shorter',
   ])
   expect(stallLines(stalls.slice(0, 1))).toEqual(['the machine stalled 300 ms (lab, +0.000s)'])
-  expect(stallLines([{ time: 0, ms: 3_083, where: 'lab', stopped: true }])).toEqual(['the lab was stopped for 3.1s (lab, +0.000s)'])
+  expect(stallLines([{ time: 0, ms: 3_083, labMs: 3_083, where: 'lab', stopped: true }])).toEqual([
+    'the lab was stopped for 3.1s (lab, +0.000s)',
+  ])
 })
 
 it('stall events do not crowd out the list of last events', () => {

@@ -4,7 +4,6 @@ import { toJson } from '../../../src/report/formats/json.ts'
 import { toJunit } from '../../../src/report/formats/junit.ts'
 import { repositoryRoot, withRepositoryPaths } from '../../../src/report/formats/repository-paths.ts'
 import { formatVerdictTable, progressLines } from '../../../src/report/formats/terminal.ts'
-import { upgradeSuite } from '../../../src/report/recording/saved-result-schema.ts'
 import type { RunEvent, SuiteResult } from '../../../src/report/result.ts'
 import { block, check, failedBlock, run, suite } from '../result-fixtures.ts'
 
@@ -267,8 +266,6 @@ describe('GitHub', () => {
     const odd = block({ status: 'failed', why: 'expect healthy: fail expected: it is not', commands, failedIndex: 1 })
     expect(githubAnnotations(run(suite({ cases: [odd] })))[0]).toContain('line=14,')
     expect(toJunit(run(suite({ cases: [odd] })))).toContain('command   expect healthy')
-    const { failedIndex: _, ...ofEarlierVersion } = odd
-    expect(upgradeSuite({ cases: [ofEarlierVersion] }).cases).toEqual([odd])
   })
 
   it('annotates a lab that reached its time limit even if every completed block passed', () => {

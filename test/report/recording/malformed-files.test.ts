@@ -2,8 +2,8 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { renderPageWithinLimit } from '../../../src/report/page/render-within-size-limit.ts'
+import { parseSavedResult } from '../../../src/report/recording/result-reader.ts'
 import { readRecording } from '../../../src/report/recording/run-folder-reader.ts'
-import { parseSavedResult } from '../../../src/report/recording/saved-result-schema.ts'
 import { block, check, suite } from '../result-fixtures.ts'
 import { operation, runFolder, started } from '../run-folder-builder.ts'
 

@@ -7,13 +7,15 @@ import * as fc from 'fast-check'
 import { afterAll, describe, expect, it } from 'vitest'
 import { emptyScene, type Scene, startingNode } from '../../../src/events/scene/scene.ts'
 import { reduceScene } from '../../../src/events/scene/scene-reducer.ts'
+import { EventDecoder } from '../../../src/events/stored/event-reader.ts'
 import { parseEventLine } from '../../../src/tui/replay/event-parser.ts'
 import { openRecording } from '../../../src/tui/replay/seekable-recording.ts'
 import { quickOr, SLOW } from '../../quick-tier.ts'
 
 const FIXTURE = join(import.meta.dirname, 'stale-read.jsonl')
 const lines = readFileSync(FIXTURE, 'utf8').trimEnd().split('\n')
-const events = lines.map(parseEventLine).filter((event) => event !== null)
+const decoder = new EventDecoder('events.jsonl')
+const events = lines.flatMap((line) => parseEventLine(line, decoder) ?? [])
 const folder = mkdtempSync(join(tmpdir(), 'splitbrain-replay-'))
 /** The scene before the run's `started` event. */
 const opening = { mode: 'raft', nodes: ['n1', 'n2', 'n3'].map(startingNode) }

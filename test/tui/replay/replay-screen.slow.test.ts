@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import * as fc from 'fast-check'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { EventDecoder } from '../../../src/events/stored/event-reader.ts'
 import widestRow from '../../../src/tui/render/cached-widest-line.ts'
 import { parseEventLine } from '../../../src/tui/replay/event-parser.ts'
 import { replayFrameText } from '../../../src/tui/replay/frame-text.ts'
@@ -117,7 +118,7 @@ describe('a frame', () => {
           writeFileSync(path, odd.join('\n'))
           const run = await openRecording(path)
           try {
-            expect(run.left.lines).toBe(odd.filter((line) => parseEventLine(line) === null).length)
+            expect(run.left.lines).toBe(odd.filter((line) => parseEventLine(line, new EventDecoder('events.jsonl')) === null).length)
             for (const view of ['1', ...views.map(({ digit }) => digit)])
               for (const atNs of [run.end.nowNs, run.end.nowNs / 2])
                 expect(replayFrameText(run, atNs, { columns: 120, rows: 40 }, style, view)).toContain('of ')
@@ -138,7 +139,9 @@ describe('a frame', () => {
     '{"time":1,"type":"note","text":5}',
     '{"time":1,"type":"started","mode":"raft","nodes":1e9,"seed":1,"bug":"none","tolerates":1}',
     '{"time":1,"type":"answer","command":"get x","author":"person","answer":{"status":"odd","ms":1}}',
-  ])('rejects an event line that could not be rendered: %s', (line) => expect(parseEventLine(line)).toBeNull())
+  ])('rejects an event line that could not be rendered: %s', (line) =>
+    expect(parseEventLine(line, new EventDecoder('events.jsonl'))).toBeNull(),
+  )
 
   it('has an ASCII version of its playback bar', () => {
     for (const atNs of [0, 1.9e9, recording.end.nowNs])

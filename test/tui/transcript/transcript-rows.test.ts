@@ -256,8 +256,8 @@ describe('the transcript log', () => {
     const log = new TranscriptLog()
     for (let at = 0; at < MAX_TRANSCRIPT_ITEMS + 50; at++) log.started(operation(`get k${at}`))
     expect(log.items).toHaveLength(MAX_TRANSCRIPT_ITEMS)
-    expect(log.addEvent({ time: 1, type: 'stall', text: 'the lab stood still for 80 ms', ms: 80 }, 0)).toBe(false)
-    expect(log.addEvent({ time: 1, type: 'stall', text: 'the lab stood still for 3000 ms', ms: 3000 }, 0)).toBe(true)
+    expect(log.addEvent({ time: 1, type: 'stall', text: 'the lab stood still for 80 ms', ms: 80, labMs: 80 }, 0)).toBe(false)
+    expect(log.addEvent({ time: 1, type: 'stall', text: 'the lab stood still for 3000 ms', ms: 3000, labMs: 3000 }, 0)).toBe(true)
   })
 
   it('summarises an event storm as a count', () => {

@@ -19,7 +19,7 @@ describe('links', () => {
   it('shows cut, one-way, held and impaired links beside the traffic, and describes them in words', () => {
     const impairedLinks = [
       cut('n1', 'n3'),
-      { from: 'n2', to: 'n3', cut: false, words: 'held' },
+      { from: 'n2', to: 'n3', cut: false, held: true, words: 'held' },
       { from: 'n3', to: 'n2', cut: false, words: '50 ms ± 10, 5 % loss' },
     ]
     const scene = raft(3, { impairedLinks, traffic })

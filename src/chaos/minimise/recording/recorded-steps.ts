@@ -11,12 +11,11 @@ import { parseLine } from '../../../language/parser/command-parser.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { Mode } from '../../../protocol/mode.ts'
 import { faultsAfter, type RecordedStep } from '../script.ts'
-import { withFieldsOfToday } from './earlier-events.ts'
 
 type UnpairedStep = Omit<RecordedStep, 'id' | 'leader' | 'ends'> & { readonly event: LabEvent }
 
 export function recordedSteps(events: readonly LabEvent[], mode: Mode, leaderAt: (ms: number) => EndpointId | null): RecordedStep[] {
-  const byUsers = events.map(withFieldsOfToday).filter(({ author }) => author !== 'lab')
+  const byUsers = events.filter(({ author }) => author !== 'lab')
   const unpaired = byUsers.flatMap((event) => faultOrRepairOf(event, mode) ?? otherStepOf(event, mode) ?? [])
   const stepIdOfFault = new Map<unknown, number>()
   let active: readonly ActiveFault[] = []
@@ -24,7 +23,7 @@ export function recordedSteps(events: readonly LabEvent[], mode: Mode, leaderAt:
     .sort((a, b) => a.beginMs - b.beginMs)
     .map(({ event, ...own }, id) => {
       stepIdOfFault.set(event.faultId, id)
-      // The events of earlier versions lack `ends`, and so does a `leave` that undoes a `join`.
+      // Not every step that ends a fault has `ends`. A `leave` that undoes a `join` has none.
       const derived = own.role === 'repair' || own.role === 'action' ? faultsEndedBy(own.command, active) : []
       const ends = Array.isArray(event.ends) ? event.ends.flatMap((faultId) => stepIdOfFault.get(faultId) ?? []) : derived
       const step = { ...own, id, leader: leaderAt(own.beginMs), role: ends.length > 0 ? 'repair' : roleIfEndingNothing(own), ends }

@@ -1,7 +1,8 @@
 /** Reads from a run folder what a replay needs: the settings, the commands, the load's requests, and the violations. */
 
 import { join } from 'node:path'
-import type { LabEvent } from '../../../events/event-types.ts'
+import type { EventOf, LabEvent } from '../../../events/event-types.ts'
+import { collectEvents } from '../../../events/stored/event-reader.ts'
 import type { HistoryEvent } from '../../../history/event-types.ts'
 import { isFinalRead } from '../../../history/final-reads.ts'
 import { optionsFromSettings } from '../../../lab/run/options-from-settings.ts'
@@ -11,15 +12,12 @@ import { loadMode } from '../../../modes/load-mode.ts'
 import { leaderLabelsOf } from '../../../protocol/leader-labels.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { Mode, Settings } from '../../../protocol/mode.ts'
-import { parseSavedResult } from '../../../report/recording/saved-result-schema.ts'
+import { readSavedResult } from '../../../report/recording/result-reader.ts'
 import type { SuiteResult } from '../../../report/result.ts'
-import { attempt } from '../../../util/attempt.ts'
-import { readBounded } from '../../../util/io/bounded-read.ts'
 import { readJsonLines } from '../../../util/io/json-lines.ts'
 import { UsageError } from '../../../util/usage-error.ts'
 import type { RecordedStep } from '../script.ts'
 import type { Violation } from '../violation.ts'
-import { maskedSettingsOf } from './earlier-events.ts'
 import { type RecordedRequest, recordedRequests } from './recorded-requests.ts'
 import { recordedSteps } from './recorded-steps.ts'
 import { recordedViolations } from './recorded-violations.ts'
@@ -49,7 +47,7 @@ export interface Recording {
   readonly violations: readonly Violation[]
   /** Null for a session that still runs, or that was killed. */
   readonly result: SuiteResult | null
-  /** The folder in which its `exec` commands ran, if it has any. Runs of 0.6.0 do not say. */
+  /** The folder in which its `exec` commands ran, if it has any and the run recorded that folder. */
   readonly labDir?: string | undefined
   /** Each election, oldest first. In a mode with replica groups, a leader leads only its group. */
   readonly elections: readonly Election[]
@@ -63,11 +61,11 @@ export async function readRecording(
   knownMode?: Mode,
   refuse?: (found: Recording['violations']) => void,
 ): Promise<Recording> {
-  const events = await readLines<LabEvent>(join(folder, 'events.jsonl'), ({ type }) => NEEDED_EVENTS.has(type))
+  const events = await collectEvents(folder, ({ type }) => NEEDED_EVENTS.has(type))
   const started = events.find(({ type }) => type === 'started')
   if (started?.settings === undefined) throw new UsageError(`${folder} holds no run of a lab's cluster, so it cannot be minimised`)
   const history = await readLines<HistoryEvent>(join(folder, 'history.jsonl'), ({ process }) => process !== undefined)
-  const result = parseSavedResult(attempt(() => readBounded(join(folder, 'result.json')).toString()) ?? null)
+  const result = readSavedResult(folder)
   const violations = recordedViolations(result, events, history)
   refuse?.(violations)
   const real = readMaskedSettings(folder)
@@ -120,7 +118,8 @@ function realCommandsOf(started: LabEvent, real: Settings): string[] {
 }
 
 function realSettingsOf(started: LabEvent, real: Settings): Settings {
-  const lost = maskedSettingsOf(started).find((name) => real[name] === undefined)
+  const { maskedSettings = [] } = started as EventOf<'started'>
+  const lost = maskedSettings.find((name) => real[name] === undefined)
   if (lost !== undefined)
     throw new UsageError(
       `${lost} is masked in the record, and its value cannot be read from ${MASKED_SETTINGS_FILE} in the run folder. Run the lab again: a run with a violation writes that file if the folder is writable and the disk has room`,

@@ -3,10 +3,8 @@
  * others wrote stands in code blocks.
  */
 
-import { join } from 'node:path'
 import { checkers } from '../../../checkers/registry.ts'
-import type { LabEvent } from '../../../events/event-types.ts'
-import { readLines } from '../recording/recording.ts'
+import { collectEvents } from '../../../events/stored/event-reader.ts'
 import {
   errorsSection,
   headlineSection,
@@ -115,7 +113,7 @@ export async function bugReport(input: BugReportInput, finding: Finding, attache
 
 async function readRecord(folder: string): Promise<RunRecord> {
   const ids = new Set<string>()
-  const events = await readLines<LabEvent>(join(folder, 'events.jsonl'), (event) => {
+  const events = await collectEvents(folder, (event) => {
     if (event.type === 'faces' && Array.isArray(event.ids)) for (const id of event.ids) ids.add(id)
     return READ_EVENTS.has(event.type) || event.isOfOperator === true
   })

@@ -1,10 +1,10 @@
 /** The sections of a bug report that state the failure and prove it. Each is whole here; the report shortens them. */
 
-import { join } from 'node:path'
 import { APP_SETTINGS } from '../../../application/app-spec.ts'
 import { formatVerdict } from '../../../checkers/explain/verdict-format.ts'
 import type { EventOf, LabEvent, MemberHosts } from '../../../events/event-types.ts'
 import { formatRuleState } from '../../../events/rule-state.ts'
+import { collectEvents } from '../../../events/stored/event-reader.ts'
 import { printCommand, withOptions } from '../../../language/command-parts.ts'
 import { packageVersion } from '../../../package.ts'
 import type { RuleStateRow } from '../../../protocol/display-types.ts'
@@ -12,7 +12,6 @@ import { type FatalLine, fatalLineOf } from '../../../protocol/fatal-line.ts'
 import { PASS_ENV } from '../../../protocol/program-environment.ts'
 import { sharedSetting } from '../../../report/sharing/foreign-commands.ts'
 import { plural } from '../../../util/plural.ts'
-import { readLines } from '../recording/recording.ts'
 import { type FailureSite, fatalLineIn, formatSeconds } from './failure-site.ts'
 import type { Finding } from './finding.ts'
 import { stackOf } from './log-excerpts.ts'
@@ -115,7 +114,7 @@ export function errorsSection({ result }: ReportedLab, mask: Mask): Section {
 /** Returns a list of the original run's other findings, and then the log of each that has one. */
 export async function othersSections({ others, runFolder }: BugReportInput, mask: Mask): Promise<[list: Section, ...logs: Section[]]> {
   const isFatal = (event: LabEvent): boolean => fatalLineOf(event) !== undefined
-  const events = others.length === 0 ? [] : await readLines(join(runFolder, 'events.jsonl'), isFatal)
+  const events = others.length === 0 ? [] : await collectEvents(runFolder, isFatal)
   const headlines = others.map(({ check, why }) => `${check}: ${why}`)
   return [
     { heading: 'What else the original run had', lines: maskedLines(headlines, mask) },

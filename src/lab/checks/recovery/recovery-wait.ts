@@ -82,7 +82,7 @@ class RecoveryWait {
 
   /** The time in which the machine stalled does not count. */
   #waitedMs(): number {
-    const stalledMs = this.#run.stalls.since(this.#fromNs).reduce((sum, { ms, labMs = ms }) => sum + labMs, 0)
+    const stalledMs = this.#run.stalls.since(this.#fromNs).reduce((sum, { labMs }) => sum + labMs, 0)
     return (this.#run.clock.nowNs() - this.#fromNs) / 1e6 - stalledMs
   }
 

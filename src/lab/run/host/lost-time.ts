@@ -1,7 +1,7 @@
 /** Measures what the stalls of the machine took from a period: their own lab time, and that of the failovers which they caused. */
 import { PROBE_TIMEOUT_MS } from '../../../cluster/health/health-probe.ts'
 import type { Stall } from '../../../report/result.ts'
-import { coveredMs, labMsOf, SIGNIFICANT_STALL_MS, type Span, STARVED_SHARE, spanOf, stalledMs, unionOf } from '../../../report/stalls.ts'
+import { coveredMs, SIGNIFICANT_STALL_MS, type Span, STARVED_SHARE, spanOf, stalledMs, unionOf } from '../../../report/stalls.ts'
 import { effectTimeMs } from '../effect-time.ts'
 import { firstSuccessNs } from '../history-queries.ts'
 import type { Run } from '../run.ts'
@@ -24,7 +24,7 @@ export class LostTime {
   }
 
   private constructor(run: Run, stalls: readonly Stall[], { fromNs, toNs }: Span) {
-    this.longest = stalls.reduce((longest, stall) => (labMsOf(stall) > labMsOf(longest) ? stall : longest))
+    this.longest = stalls.reduce((longest, stall) => (stall.labMs > longest.labMs ? stall : longest))
     this.stalledMs = stalledMs(stalls, fromNs, toNs)
     this.isStarved = run.dilation === null && this.stalledMs * 1e6 >= STARVED_SHARE * (toNs - fromNs)
     const long = stalls.filter((stall) => mayCauseFailover(run, stall))
@@ -49,7 +49,7 @@ export class LostTime {
 /** A stall must outlast the failure timeout. The slack of the lease often outlasts a short one, so an election must then have followed. */
 function mayCauseFailover(run: Run, stall: Stall): boolean {
   const { mode, settings, stalls } = run
-  const ms = labMsOf(stall)
+  const ms = stall.labMs
   if (ms < Math.min(PROBE_TIMEOUT_MS, mode.health.failureTimeoutMs?.(settings) ?? PROBE_TIMEOUT_MS)) return false
   return ms >= SIGNIFICANT_STALL_MS || stalls.hadElectionIn(failoverSpanOf(run, stall))
 }

@@ -56,5 +56,5 @@ export class StallLog {
 }
 
 export function stallOf({ ms, where, stopped, labMs }: LabEvent, time: number): Stall {
-  return { time, ms: Number(ms), where: String(where), ...(stopped === true && { stopped }), ...(typeof labMs === 'number' && { labMs }) }
+  return { time, ms: Number(ms), where: String(where), ...(stopped === true && { stopped }), labMs: Number(labMs) }
 }

@@ -2,6 +2,7 @@
 
 import { closeSync, openSync, write } from 'node:fs'
 import { isSample } from '../../../events/event-types.ts'
+import { EVENTS_HEADER } from '../../../events/stored/event-format.ts'
 import type { LabEvent } from '../../../language/answer-types.ts'
 import type { Credentials } from '../../../secrets/credentials.ts'
 import { Secrets } from '../../../secrets/secrets.ts'
@@ -21,7 +22,7 @@ export class EventStream {
   readonly #listeners = new Set<(event: LabEvent) => void>()
   readonly #recent: LabEvent[] = []
   readonly #timer: NodeJS.Timeout
-  #buffered = ''
+  #buffered = `${JSON.stringify(EVENTS_HEADER)}\n`
   #secrets = new Secrets()
   #writing: Promise<void> | null = null
   #closing: Promise<void> | null = null

@@ -1,9 +1,10 @@
 /** Loads from a run folder everything that is needed to restart its cluster on the same data. */
 
-import { createReadStream, existsSync, readdirSync } from 'node:fs'
+import { existsSync, readdirSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { type IncarnationRecord, readIncarnationRecords } from '../../../cluster/incarnation-record.ts'
 import { typeOfNodeEvent } from '../../../events/node-event-type.ts'
+import { readEvents } from '../../../events/stored/event-reader.ts'
 import type { LabEvent } from '../../../language/answer-types.ts'
 import { isHelper, isNode, nodeIds } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
@@ -11,7 +12,6 @@ import { needsMachinesMessage } from '../../../protocol/machine-mode.ts'
 import type { Settings } from '../../../protocol/mode.ts'
 import { findRun, isRunOpen } from '../../../report/run-lookup.ts'
 import { messageOf } from '../../../util/error-message.ts'
-import { LineSplitter } from '../../../util/io/line-splitter.ts'
 import { UsageError } from '../../../util/usage-error.ts'
 import { type IncarnationCounters, readClientIncarnations } from '../clients/client-incarnations.ts'
 
@@ -38,7 +38,7 @@ export async function loadRecordedRun(base: string, run: string): Promise<Record
     throw new UsageError(`${run === 'latest' ? `the latest run, ${name},` : name} cannot be resumed: ${why}`)
   }
   if (isRunOpen(folder)) refuse('it is still running. Stop it first')
-  const summary = await readEvents(join(folder, 'events.jsonl')).catch((error: unknown) => refuse(messageOf(error)))
+  const summary = await summariseEvents(folder).catch((error: unknown) => refuse(messageOf(error)))
   const { started, hasExternalNodes } = summary
   if (started === null) return refuse('its servers never started')
   if (hasExternalNodes) refuse(needsMachinesMessage({ name: started.mode }, '--resume'))
@@ -97,52 +97,22 @@ interface EventLogSummary {
 
 const ACTION_EVENTS: ReadonlySet<string> = new Set(['command', 'fault', 'undone'])
 
-async function readEvents(file: string): Promise<EventLogSummary> {
+async function summariseEvents(folder: string): Promise<EventLogSummary> {
   let started: StartedEvent | null = null
   let hasExternalNodes = false
   let ids: readonly EndpointId[] = []
   const lostDisk = new Set<EndpointId>()
   const changed: Record<string, string> = {}
-  const legacyChanged: Record<string, string> = {}
   let deeds = 1
-  const lines = new LineSplitter()
-  for await (const chunk of createReadStream(file) as AsyncIterable<Buffer>) {
-    for (const { text } of lines.feed(chunk)) {
-      const event = text === null ? null : parseEvent(text)
-      if (event === null) continue
-      if (event.type === 'started') started ??= parseStartedEvent(event)
-      if (event.type === 'started' && event.driver !== undefined) hasExternalNodes = true
-      if (event.type === 'faces' && Array.isArray(event.ids)) ids = event.ids
-      if (typeOfNodeEvent(event) === 'lost-disk' && typeof event.node === 'string') lostDisk.add(event.node)
-      if (event.type === 'setting') changed[String(event.name)] = String(event.value)
-      if (event.type === 'answer') Object.assign(legacyChanged, legacySettingsChangedBy(event))
-      if (ACTION_EVENTS.has(event.type)) deeds++
-    }
+  for await (const event of readEvents(folder)) {
+    if (event.type === 'started') started ??= parseStartedEvent(event)
+    if (event.type === 'started' && event.driver !== undefined) hasExternalNodes = true
+    if (event.type === 'faces' && Array.isArray(event.ids)) ids = event.ids
+    if (typeOfNodeEvent(event) === 'lost-disk' && typeof event.node === 'string') lostDisk.add(event.node)
+    if (event.type === 'setting') changed[String(event.name)] = String(event.value)
+    if (ACTION_EVENTS.has(event.type)) deeds++
   }
-  return {
-    started,
-    hasExternalNodes,
-    ids,
-    lostDisk,
-    changed: Object.keys(changed).length > 0 ? changed : legacyChanged,
-    maxIncarnations: deeds,
-  }
-}
-
-/** Reads changed settings from the answer to a command such as `set r=1 w=3`, for old runs that have no `setting` events. */
-function legacySettingsChangedBy({ command, answer }: LabEvent): Record<string, string> {
-  const done = typeof answer === 'object' && answer !== null && 'status' in answer && answer.status === 'ok'
-  if (!done || typeof command !== 'string' || !/^\s*set\s/.test(command)) return {}
-  return Object.fromEntries([...command.matchAll(/([a-z][a-z-]*)=(\S+)/g)].map(([, name = '', value = '']) => [name, value]))
-}
-
-/** Parses one line of the event file. Returns null for invalid JSON, since a killed lab may leave a partial line. */
-function parseEvent(text: string): LabEvent | null {
-  try {
-    return JSON.parse(text)
-  } catch {
-    return null
-  }
+  return { started, hasExternalNodes, ids, lostDisk, changed, maxIncarnations: deeds }
 }
 
 function parseStartedEvent({ mode, source, nodes, seed, settings }: LabEvent): StartedEvent | null {

@@ -1,10 +1,9 @@
 /** Reads a run's events for the picture, and compresses them into the room that the report has left. */
 
-import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'
-import { validateEvent } from '../../../events/event-schema.ts'
 import type { KnownEvent } from '../../../events/event-types.ts'
-import { asFiniteNumber, type JsonObject, readJsonLineBatches } from '../../../util/io/json-lines.ts'
+import { type EventLine, readEventLines } from '../../../events/stored/event-reader.ts'
+import { asFiniteNumber } from '../../../util/io/json-lines.ts'
 import type { SharedView } from '../../sharing/shared-view.ts'
 import { isViolation } from '../check-verdicts.ts'
 import type { ReportData } from '../model.ts'
@@ -39,7 +38,7 @@ export async function packRun(folder: string, recording: ReportData, isFromSearc
   for (const check of recording.judgements.filter(isViolation))
     thinner.add({ ...note(witnessEndNs(check), check.why, WEIGHTS.change), subject: 'proof' })
   for (const event of witnessNotes(recording)) thinner.add(event)
-  for await (const lines of readJsonLineBatches(join(folder, 'events.jsonl'), { lines: 0 }))
+  for await (const lines of readEventLines(folder))
     for (const event of lines.flatMap((line) => selectFrom(line, selector, recording.view))) if (!thinner.add(event)) return null
   const head = JSON.stringify({ endNs, isFromSearch, failures } satisfies Omit<PlayedRun, 'events'>)
   while (thinner.chars > 0) {
@@ -54,15 +53,16 @@ function timeOf({ atNs }: { readonly atNs: number }): number {
   return atNs
 }
 
-function selectFrom(line: JsonObject, selector: EventSelector, view: SharedView): readonly SelectedEvent[] {
-  const event = validateEvent(line)
-  if (event !== null) {
+function selectFrom({ fields, events }: EventLine, selector: EventSelector, view: SharedView): readonly SelectedEvent[] {
+  if (events === null) {
+    const time = asFiniteNumber(fields.time)
+    return fields.type === 'picture' && time !== null ? selector.clearPicture(time) : []
+  }
+  return events.flatMap((event) => {
     const shared = view.event(event as KnownEvent)
     // Messages are most of a run, and hold none of our sentences.
     return shared === null ? [] : selector.select(shared.type === 'messages' ? shared : view.data(shared))
-  }
-  const time = asFiniteNumber(line.time)
-  return line.type === 'picture' && time !== null ? selector.clearPicture(time) : []
+  })
 }
 
 function witnessNotes({ judgements }: ReportData): readonly SelectedEvent[] {

@@ -14,7 +14,7 @@ export interface BrokenRule {
   readonly writes: readonly LoggedWrite[]
 }
 
-/** A verdict of an earlier version has no `kind`. Its sentence begins with the rule's name, and is shown whole. */
+/** The sentence of a verdict without a `kind` is shown whole, since it names the rule. */
 export function brokenRuleOf(check: ReportedCheck, story: EventSummary): BrokenRule {
   const { name, kind, why, responsible } = check
   const event = story.told.find(({ broken, text }) => (broken?.rule === undefined ? text === `BROKEN ${why}` : broken.rule === kind))

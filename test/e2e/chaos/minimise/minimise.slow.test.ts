@@ -72,7 +72,8 @@ test('a run folder without the fields of today is shrunk too', { ...LONG, tags: 
   const { dir, folder } = await failedRun()
   const isNew = (name) => ['sides', 'faultId', 'ends', 'rule'].includes(name)
   const events = readFileSync(join(folder, 'events.jsonl'), 'utf8').trim().split('\n')
-  const earlier = events.map((line) => JSON.stringify(JSON.parse(line, (name, value) => (isNew(name) ? undefined : value))))
+  // Such a folder has no header either.
+  const earlier = events.slice(1).map((line) => JSON.stringify(JSON.parse(line, (name, value) => (isNew(name) ? undefined : value))))
   writeFileSync(join(folder, 'events.jsonl'), `${earlier.join('\n')}\n`)
   writeFileSync(join(folder, 'result.json'), readFileSync(join(folder, 'result.json'), 'utf8').replaceAll('"kind"', '"other"'))
   expect(await exitCode(dir, 'minimise --minimise-time 5m')).toBe(0)

@@ -1,0 +1,49 @@
+/**
+ * Adds to a stored result the fields that earlier releases did not write. A new field does not raise the format, so each step adds only
+ * what a result lacks. Some steps read sentences of those releases, which can no longer change.
+ */
+import type { CaseResult, CommandResult, NamedVerdict, RequestSummary, Stall, SuiteResult } from '../result.ts'
+
+export function migrateSuite<Suite extends SuiteResult>(suite: Suite): Suite {
+  const { cases, stalls, requests, shortfall } = suite
+  return {
+    ...suite,
+    cases: cases.map(migrateCase),
+    stalls: stalls.map(withLabTime),
+    ...(requests !== undefined && { requests: migrateRequests(requests, shortfall) }),
+  }
+}
+
+function migrateCase(block: CaseResult): CaseResult {
+  const checks = block.events.flatMap(({ type, name }) => (type === 'check' && typeof name === 'string' ? [name] : []))
+  const commands = block.commands.map((command) => withVerdicts(command, checks))
+  return withFailedIndex({ ...block, commands, stalls: block.stalls.map(withLabTime) })
+}
+
+/** The reason of a failed block began with the text of the command that failed it. */
+function withFailedIndex(block: CaseResult): CaseResult {
+  if (block.failedIndex !== undefined) return block
+  const failedIndex = block.commands.findIndex(({ passed, command }) => !passed && block.why?.startsWith(`${command}: `))
+  return failedIndex < 0 ? block : { ...block, failedIndex }
+}
+
+/** A command that did not pass named a violated check only in its answer. */
+function withVerdicts(command: CommandResult, checks: readonly string[]): CommandResult {
+  const { passed, verdicts, actual } = command
+  if (passed || verdicts !== undefined) return command
+  const violated = [...new Set(checks)].filter((name) => actual.includes(`${name} is invalid`) || actual.includes(`${name}: invalid`))
+  return violated.length === 0 ? command : { ...command, verdicts: violated.map((name): NamedVerdict => ({ name, verdict: 'invalid' })) }
+}
+
+/** Lab time did not wait for a busy machine, so a stall took as much of it as of the host's time. */
+function withLabTime(stall: Stall): Stall {
+  return { ...stall, labMs: stall.labMs ?? stall.ms }
+}
+
+/** Availability was not measured, and the latency from the due time was only in the shortfall. */
+function migrateRequests(requests: RequestSummary, shortfall: SuiteResult['shortfall']): RequestSummary {
+  const measured = { ...requests, measuredMs: requests.measuredMs ?? 0, unservedMs: requests.unservedMs ?? 0 }
+  if (shortfall === undefined || requests.dueP99Ms !== undefined) return measured
+  const { dueP99Ms, isDueP99LowerBound } = shortfall
+  return { ...measured, dueP99Ms, ...(isDueP99LowerBound && { isDueP99LowerBound }) }
+}
