@@ -13,7 +13,7 @@ it.each([
   withRun(setupOf('mode=dynamo', end), async (run) => {
     const routings = [run.lab.run.settings.routing]
     for (const mode of ['raft', 'memcache', 'dynamo']) {
-      expect(await give(run, `reset ${mode}`)).toMatchObject({ status: 'ok' })
+      expect(await give(run, `reset mode=${mode}`)).toMatchObject({ status: 'ok' })
       routings.push(run.lab.run.settings.routing)
     }
     expect(routings).toEqual([routing, undefined, routing, routing])
