@@ -10,6 +10,7 @@ import { givesVerdict } from '../language/command-effect.ts'
 import { hasCommand } from '../language/commands/command-table.ts'
 import type { LabStep } from '../language/lab-file/lab-file-types.ts'
 import { parseLine } from '../language/parser/command-parser.ts'
+import { rephraseForDisplay } from '../util/answer-phrases.ts'
 
 export type Comparison = PrintedAnswer &
   (
@@ -25,7 +26,7 @@ export function compareAnswer(lab: LabPort, step: LabStep, answer: Answer): Comp
   const printed = { answer, lines }
   const [first = ''] = lines
   if (expected.length === 0)
-    return answer.status === 'ok' ? { ...printed, outcome: 'match' } : { ...printed, outcome: 'mismatch', why: first }
+    return answer.status === 'ok' ? { ...printed, outcome: 'match' } : { ...printed, outcome: 'mismatch', why: rephraseForDisplay(first) }
   // A `*` that stands for a program's output must not match its failure.
   if (command.name === 'exec' && answer.status !== 'ok' && !namesStatus(step, answer))
     return { ...printed, outcome: 'mismatch', why: `expected ${expected[0]}, got ${first}` }
@@ -66,7 +67,7 @@ function whyHiddenFailure(step: LabStep, { answer, lines: [first = ''] }: Printe
   const worst = answer.verdicts?.filter(({ verdict }) => verdict === answer.verdicts?.[0]?.verdict) ?? []
   const asksForVerdict = worst.some(({ name, verdict }) => step.expected.some((line) => line.includes(`${name}: ${verdict}`)))
   if (asksForStatus || asksForVerdict) return null
-  return `${first}; a wildcard does not accept that. If the lab means it, write: ${facts}`
+  return `${rephraseForDisplay(first)}; a wildcard does not accept that. If the lab means it, write: ${facts}`
 }
 
 /** Whether the step is an `expect` whose expected line names both a pass and a failure, so that it judges nothing. */

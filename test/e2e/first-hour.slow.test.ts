@@ -53,9 +53,10 @@ test('the first leader that steps down names the preset that shows two leaders, 
   expect(new Set(terms).size).toBe(2)
 })
 
-test('the report of a failed claim has the status and the code that a lab would write', async () => {
+test('a failed claim does not read as an expected failure', async () => {
   const { out } = await runLab(['> put a 1', '> expect leaders = 7 within 100ms'])
-  expect(out).toMatch(/actual +fail expected: leaders = 7/)
+  expect(out).toMatch(/actual +fail: expected leaders = 7/)
+  expect(out).not.toContain('fail expected')
 })
 
 test('the table of answers in the reference is a lab that passes', async () => {

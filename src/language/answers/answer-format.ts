@@ -1,5 +1,6 @@
 /** Formats a command's answer as the lines that are printed and that lab files match against. */
 import { alignColumns } from '../../util/aligned-columns.ts'
+import { rephraseForDisplay } from '../../util/answer-phrases.ts'
 import { escapeControls } from '../../util/control-characters.ts'
 import { showRead, showValue } from '../../util/quoted-text.ts'
 import { formatDuration } from '../../util/units.ts'
@@ -33,10 +34,7 @@ export function formatAnswer(answer: Answer, command: string, timeoutMs = 3000):
  */
 export function rephraseForScreen([first, ...more]: readonly string[]): readonly string[] {
   if (first === undefined) return []
-  const line = first
-    // Users would misread `fail (expected):` as "a failure was expected", and `fail (failed):` repeats itself.
-    .replace(/^(fail|unknown) expected: /, '$1: expected ')
-    .replace(/^fail failed: /, 'fail: ')
+  const line = rephraseForDisplay(first)
     .replace(/^(?:fail|unknown) check: (?=[^:]+: (?:invalid|unknown)$)/, '')
     .replace(/^(fail|unknown) ([\w-]+): /, '$1 ($2): ')
   return [line, ...more]

@@ -21,6 +21,7 @@ import {
 } from '../../report/formats/reporter-phrases.ts'
 import { parseHistoryEvent } from '../../report/recording/operation-pairing.ts'
 import type { CaseResult } from '../../report/result.ts'
+import { shownAnswer } from '../../util/answer-phrases.ts'
 import { commandHint } from '../../util/io/command-hint.ts'
 import { asJsonObject } from '../../util/io/json-lines.ts'
 import { printable } from '../../util/text-width.ts'
@@ -155,7 +156,7 @@ function explainRows(result: CaseResult, columns: number, style: Style): readonl
     [],
     ...(command === null
       ? []
-      : [...label('command', command.command), ...label('expected', command.expected ?? 'ok'), ...label('actual', command.actual)]),
+      : [...label('command', command.command), ...label('expected', command.expected ?? 'ok'), ...label('actual', shownAnswer(command))]),
     ...(witness.length === 0 ? [] : [[span('  the operations that show it', 'dim')], ...indentedRows(witness, columns)]),
     ...(events.length === 0 ? [] : [[span('  the last events', 'dim')], ...indentedRows(events, columns)]),
     ...stallLines(result.stalls).map((line): StyledRow => [span(`  ${line}`, 'warn')]),

@@ -212,7 +212,7 @@ test('a failed block shows the reason and the options; e shows expected, actual,
   expect(rows().slice(-11)).toEqual([
     '  command   expect linearizable',
     '  expected  ok',
-    '  actual    fail expected: it is invalid',
+    '  actual    fail: expected it is invalid',
     '  the operations that show it',
     '    who  asked     from ms  to ms  answer',
     '    c1   get city   2000.0      …  no answer',
