@@ -2,7 +2,9 @@
  * Converts the events of format 1, which releases up to 0.8.0 wrote, to today's. Those releases differ among themselves, so each step adds
  * only what an event lacks. Some steps read sentences of those releases, which can no longer change.
  */
+
 import type { EventOf, ImpairedLink, KnownEvent, LabEvent } from '../event-types.ts'
+import { withActorAliases } from './alias-migration.ts'
 
 /** Migrates the valid events of one file, which must be given in order. */
 export class Format1Migration {
@@ -25,6 +27,8 @@ function withMissingFields(event: LabEvent): LabEvent {
     case 'fault':
     case 'undone':
       return withAuthorAndCommand(known)
+    case 'copies':
+      return { ...known, copies: withActorAliases(known.copies) }
     case 'links':
       return { ...known, bent: known.bent.map(withEffects) }
     default:

@@ -1,6 +1,5 @@
 /** Chooses the events and fields that the picture draws. Nothing else gets into a report, so settings and servers' logs stay out. */
 import type { EventOf, KnownEvent, LabEvent, MessageRecord, SampledStatusRow } from '../../../events/event-types.ts'
-import { withActorAliases } from '../../../events/stored/alias-migration.ts'
 import { text as isText, list, tuple } from '../../../util/schema.ts'
 import { formatRecordedAnswer } from '../command-answer-format.ts'
 
@@ -49,10 +48,9 @@ export class EventSelector {
         return this.#state(time, { type, bent: event.bent }, WEIGHTS.change)
       case 'ring':
         return this.#state(time, { type, ring: event.ring, keys: event.keys })
-      case 'copies':
-        return this.#state(time, { type, copies: withActorAliases(event.copies) })
       case 'parts':
       case 'tasks':
+      case 'copies':
       case 'picture':
         return this.#state(time, { type, [type]: event[type] })
       case 'drawn':
