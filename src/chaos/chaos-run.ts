@@ -33,7 +33,7 @@ export class ChaosRun {
 
   async search(output: SuiteOutput, signal: AbortSignal): Promise<SuiteResult> {
     const { runSearchSuite } = await import('./search/search-suite.ts')
-    const { spec, jobs, shard, patience, strict, baseDir, rounds } = this.#plan
+    const { spec, concurrency: jobs, shard, patience, strict, baseDir, rounds } = this.#plan
     const { mode, checks, seed } = spec
     const onJudged = (): void => {
       this.#hasSearchJudged = true

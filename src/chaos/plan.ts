@@ -20,7 +20,7 @@ export interface ChaosPlan {
   readonly shortLabs: number | undefined
   readonly stopsAtViolation: boolean
   /** How many seeds or labs run at once, if the user has chosen it. */
-  readonly jobs: number | undefined
+  readonly concurrency: number | undefined
   readonly shard: CiSlice | undefined
   readonly isSimulated: boolean
   readonly isVerbose: boolean

@@ -14,7 +14,7 @@ const SIMULATED_ROUNDS_PER_JOB = 4
 
 export class RoundSeries {
   /** How many rounds run at once. */
-  readonly jobs: number
+  readonly concurrency: number
   /** Null unless the system is a user's protocol. */
   readonly timeouts: ProtocolTimeouts | null
   readonly #plan: ChaosPlan
@@ -42,8 +42,8 @@ export class RoundSeries {
     this.#plan = plan
     this.timeouts = timeouts
     // Real clusters would delay each other's timers.
-    const wanted = plan.jobs ?? (plan.isSimulated ? availableParallelism() : 1)
-    this.jobs = Math.max(1, Math.min(plan.rounds, wanted))
+    const wanted = plan.concurrency ?? (plan.isSimulated ? availableParallelism() : 1)
+    this.concurrency = Math.max(1, Math.min(plan.rounds, wanted))
   }
 
   get hasMore(): boolean {
@@ -59,7 +59,7 @@ export class RoundSeries {
   /** Writes the labs of the next rounds, and returns their paths. Only a hunt has more than one batch. */
   writeBatch(): string[] {
     const { spec, rounds, hunt, isSimulated, baseDir } = this.#plan
-    const batchSize = hunt === null ? rounds : this.jobs * (isSimulated ? SIMULATED_ROUNDS_PER_JOB : 1)
+    const batchSize = hunt === null ? rounds : this.concurrency * (isSimulated ? SIMULATED_ROUNDS_PER_JOB : 1)
     const length = Math.min(batchSize, rounds - this.#written)
     const specs = Array.from({ length }, (_, index) => this.specOf(spec.seed + this.#written + index))
     this.#written += length

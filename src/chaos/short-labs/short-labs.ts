@@ -51,7 +51,7 @@ export class ShortLabs {
     this.#chaos = chaos
     this.#round = roundAsGiven(chaos.spec)
     this.#player = player
-    this.#jobs = chaos.jobs ?? MAX_REAL_JOBS
+    this.#jobs = chaos.concurrency ?? MAX_REAL_JOBS
   }
 
   /** Plays short labs, unless they have had more time than the rounds. Resolves to a result with those that failed, or else to null. */

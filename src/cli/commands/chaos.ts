@@ -24,7 +24,7 @@ export async function chaosCommand(context: CliContext, flags: ChaosFlags): Prom
   return runCommand(
     context,
     chaos.firstBatch,
-    { ...flagsOfRun(flags), jobs: series.jobs, tag: [], repeat: 1 },
+    { ...flagsOfRun(flags), jobs: series.concurrency, tag: [], repeat: 1 },
     {
       firstSuite: plan.searches ? (suiteOutput, signal) => chaos.search(suiteOutput, signal) : undefined,
       playAll: (player) => chaos.playLabs(player),

@@ -33,7 +33,7 @@ export async function readChaosPlan(flags: ChaosFlags): Promise<ChaosPlan> {
     hunt,
     shortLabs: flags.shortLabs,
     stopsAtViolation: flags.keepGoing !== true,
-    jobs: flags.jobs,
+    concurrency: flags.jobs,
     shard: flags.shard,
     isSimulated: flags.simulated === true,
     isVerbose: flags.reporter === 'verbose',

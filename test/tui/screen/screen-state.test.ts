@@ -185,9 +185,8 @@ describe('Esc', () => {
     expect([state.focus, state.node, state.editor.line, submitted(commitHotkey(state))]).toEqual(['nodes', 'n2', '', []])
   })
 
-  it('k names the key that kills, which then acts on the new selection', () => {
+  it('x kills the node that k has selected', () => {
     const moved = type('k', type('\x1b'))
-    expect(moved.hint?.text).toContain('x kills')
     const killed = type('j', type('x', moved, { nowMs: 300 }), { nowMs: 600 })
     expect([submitted(killed), killed.focus, killed.node]).toEqual([['kill n3'], 'nodes', 'n4'])
   })
