@@ -113,7 +113,7 @@ it("an edited report outlives a second minimise and pruning, as do the user's fo
   await cli('run fails.md --repeat 22')
   for (const name of [...mine, ...edited]) expect(read(name)).toBe('mine')
   expect(names('.splitbrain/runs').length).toBeLessThan(26)
-}, 60_000)
+})
 
 it('save with force at the prompt puts a whole new file in place of the old one', async () => {
   const { at, dir, read } = project({ 'mine.md': 'mine' })
