@@ -1,6 +1,6 @@
 /** Tests what the built `splitbrain maelstrom test` says about a node's mistakes, and about its own lag. */
 
-import { readFileSync, writeFileSync } from 'node:fs'
+import { globSync, readFileSync, writeFileSync } from 'node:fs'
 import { getPriority } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
@@ -36,11 +36,14 @@ describe.concurrent('maelstrom test', () => {
       out += chunk
     })
     const ended = new Promise((resolve) => child.on('close', resolve))
-    await expect.poll(() => out, { timeout: 60_000 }).toContain('running for')
+    // A stall before the first request would harm no figure.
+    const logs = () => globSync(join(dir, 'store/broadcast/*/node-logs/n0.log')).map((file) => readFileSync(file, 'utf8'))
+    await expect.poll(() => logs().join('')).not.toBe('')
     child.kill('SIGSTOP')
     await pause(1_000)
     child.kill('SIGCONT')
-    expect(await ended).toBe(2)
+    const code = await ended
+    expect(code, out).toBe(2)
     expect(out).toMatch(/warning: the lab itself lagged .*challenge: unknown: message counts and latencies are not compared/s)
     expect(new Set(read(dir, 'node-logs/n0.log').trim().split('\n'))).toEqual(new Set([String(getPriority())]))
   })
@@ -49,8 +52,10 @@ describe.concurrent('maelstrom test', () => {
     const dir = writeNode(`node.on('echo', () => console.error('TypeError: <b> is no key\\n  at handle' + '\\nchatter'.repeat(50)))`)
     const { code, out } = await runBuilt(argsOf('-w echo'), '', dir)
     expect(code).toBe(1)
-    expect(out).toMatch(/node-logs\/n0\.log\):\n {2}TypeError: <b> is no key\n {4}at handle/)
-    expect(read(dir, 'report.html')).toMatch(/TypeError: &lt;b&gt; is no key/)
+    expect(out).toMatch(/node-logs\/n0\.log\):\n {2}‹ TypeError: <b> is no key\n {2}‹ {3}at handle/)
+    expect(read(dir, 'report.html')).not.toContain('is no key')
+    await runBuilt(['report', 'store/latest', '--with-logs', '--out', 'logs.html'], '', dir)
+    expect(readFileSync(join(dir, 'logs.html'), 'utf8')).toMatch(/TypeError: &lt;b&gt; is no key/)
   })
 
   test("keeps an error's text in the history, and a body as text in the report's diagram", async ({ expect }) => {

@@ -72,13 +72,13 @@ no answer
     )
     const [suite] = JSON.parse(readFileSync(join(dir, 'result.json'), 'utf8')).suites
     expect(suite.cases, out).toMatchObject([{ status: 'passed' }])
-    expect(out).toContain('a2 crashed: the application ended by itself, with exit code 1, after "Error: <b>lost</b> PASSWORD"')
+    expect(out).toContain('a2 crashed: the application ended by itself, with exit code 1, after ‹Error: <b>lost</b> PASSWORD›')
     expect(code).not.toBe(0)
     expect(await leftAfter(() => [...living().values()], 5_000)).toEqual([])
     expect(readFileSync(join(dir, 'started'), 'utf8')).toMatch(/^setup\n(a1\na2|a2\na1)\na1\n/)
 
     rmSync(join(dir, 'started'))
-    const report = await runBuilt(['report', 'latest', '--out', 'page.html'], '', dir)
+    const report = await runBuilt(['report', 'latest', '--with-logs', '--out', 'page.html'], '', dir)
     expect(report.code, report.err).toBe(0)
     const page = readFileSync(join(dir, 'page.html'), 'utf8')
     expect(page.slice(page.indexOf('id="output"'))).toMatch(/hello from a2.*Error: &lt;b&gt;lost&lt;\/b&gt; PASSWORD/s)
@@ -101,7 +101,12 @@ no answer
   })
 
   it.each([
-    ['exits at once', 'echo no config >&2; exit 3', '30s', /ended before it was ready, with exit code 3. The end of its log:\n +no config/],
+    [
+      'exits at once',
+      'echo no config >&2; exit 3',
+      '30s',
+      /ended before it was ready, with exit code 3. The end of its log:\n +‹ no config/,
+    ],
     ['listens on another port', `node -e "net.createServer().listen(0, '127.0.0.1')"`, '3s', /it listens on port \d+ instead/],
     ['forks', `${DAEMON}true`, '30s', /exit code 0 \(it must stay in the foreground\)/],
     [

@@ -40,7 +40,7 @@ async function run(lab: string) {
   for (const file of ['orders-app.mjs', 'login-app.mjs']) copyFileSync(join(ROOT, 'test/fixtures', file), join(dir, file))
   writeFileSync(join(dir, 'service.yaml'), SERVICE)
   writeFileSync(join(dir, 'lab.md'), lab)
-  const flags = ['--folder', 'out/runs', '--report', 'out/report', '--reporter', 'verbose']
+  const flags = ['--folder', 'out/runs', '--report', 'out/report', '--reporter', 'verbose', '--with-logs']
   const { code, out, err } = await runBuilt(['run', 'lab.md', ...flags], '', dir)
   writeFileSync(join(dir, 'out/screen.txt'), out + err)
   const read = (file: string): string => unpacked(readFileSync(join(dir, file), 'utf8'))

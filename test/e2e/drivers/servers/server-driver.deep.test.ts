@@ -74,15 +74,15 @@ describe.runIf(process.platform === 'linux')('the server driver', () => {
       ...shell('echo "bad line 3" >&2; exit 7'),
       prepare: async (id) => (id === 'n1' ? host.waitUntil('ever', () => false, 600_000) : undefined),
     })
-    await expect(openToys({ nodes: 2, runDir, system })).rejects.toThrow(/^n2 did not start: it ended with exit code 7.*\n +bad line 3$/)
+    await expect(openToys({ nodes: 2, runDir, system })).rejects.toThrow(/^n2 did not start: it ended with exit code 7.*\n +‹ bad line 3$/)
     expect(existsSync(join(runDir, 'data'))).toBe(false)
   })
 
   test('a server that never becomes ready, and a tool that fails, show their logs', async () => {
     const neverReady = (): Partial<ServerSystem> => ({ readyTimeoutMs: 1_000, isReady: async () => false })
-    await expect(openToys({ system: neverReady })).rejects.toThrow(/timed out after 1 s.*\n +toy starts/)
+    await expect(openToys({ system: neverReady })).rejects.toThrow(/timed out after 1 s.*\n +‹ toy starts/)
     const { host } = await open()
-    await expect(host.run('n1', { argv: ['sh', '-c', 'echo no space; exit 2'] })).rejects.toThrow(/exit code 2.*\n +no space/)
+    await expect(host.run('n1', { argv: ['sh', '-c', 'echo no space; exit 2'] })).rejects.toThrow(/exit code 2.*\n +‹ no space/)
     await expect(host.run('n1', { argv: ['sleep', '600'] }, { timeoutMs: 50 })).rejects.toThrow('did not finish within')
     await expect(host.writeFile('n1', '../outside', '')).rejects.toThrow('outside the folder of n1')
   })
