@@ -40,7 +40,7 @@ describeWith('redis', 'the failover suite with a faulty application', () => {
     const page = read(`r/${JSON.parse(read('r/result.json')).suites[1].page}`)
     for (const report of [output, read('summary.md'), read('r/index.html'), page, read('junit.xml')]) expect(report).toContain(cure)
     for (const report of [output, page]) expect(report).toContain(request)
-    for (const report of [read('r/index.html'), page]) expect(report).toContain('ioredis.mjs')
+    for (const report of [read('r/index.html'), page]) expect(report).toContain('node ‹…›')
   })
 
   it('counts the writes that still wait when the lab ends', LONG, async () => {

@@ -76,7 +76,7 @@ settled: { run: [touch, "settled-{name}"] }
   it('finds its server through run --bin', async () => {
     const dir = folderWith(TOY.replace('[node,', '[toy-server,'))
     symlinkSync(process.execPath, join(dir, 'toy-server'))
-    writeFileSync(join(dir, 'lab.md'), '---\nmode: ./mine.yaml\nchecks: none\n---\n```lab\n> kill n1\n```\n')
+    writeFileSync(join(dir, 'lab.md'), '---\nmode: ./mine.yaml\nchecks: none\n---\n```lab\n> expect healthy\n```\n')
     const { code, out } = await runBuilt(['run', 'lab.md', '--bin', '.'], '', dir)
     expect(code, out).toBe(0)
   })

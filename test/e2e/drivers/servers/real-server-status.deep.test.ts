@@ -29,7 +29,7 @@ describeWith('redis', 'status with real servers', () => {
 
   test('no report contains the password', async () => {
     const folder = freshFolder()
-    const lab = '---\nmode: redis\npreset: fast\nchecks: none\n---\n# Status\n```lab\n> status\n```\n'
+    const lab = '---\nmode: redis\npreset: fast\nchecks: none\n---\n# Status\n```lab\n> status\n> expect healthy\n```\n'
     writeFileSync(join(folder, 'status.md'), lab)
     const { code, out } = await runBuilt(['run', join(folder, 'status.md'), '--folder', folder, '--report', folder])
     expect(code, out).toBe(0)
