@@ -134,7 +134,7 @@ export interface Step {
   readonly sent: readonly StepMessage[]
   /** What else happened: the user's log lines, emitted events, and the results of operations. */
   readonly notes: readonly string[]
-  /** Those of `notes` that are about a message which has not left the process. */
+  /** The notes about messages that have not left the process. `notes` has them too. */
   readonly unsentNotes?: readonly string[]
   /**
    * The changes, notes and messages by handler, in the order of the calls. Absent if the step has only the handler that `text` names, and

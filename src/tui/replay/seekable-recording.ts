@@ -39,7 +39,7 @@ interface Position {
 }
 
 interface RecordingIndex {
-  /** It has read the file's format, so it can decode any segment. */
+  /** This decoder has read the file's format, so it can decode any segment. */
   readonly decoder: EventDecoder
   readonly places: readonly Checkpoint[]
   readonly size: number

@@ -17,7 +17,7 @@ export type References = Record<string, { readonly href: string; readonly title:
 const IMAGE_PATH = /^(?:[^\n<>"()]|\([^\n()]*\))+?\.(?:svg|png|jpe?g|gif|webp)(?=\s*(?:[)"']|$))/i
 const MAX_PATH_LENGTH = 300
 
-/** It keeps addresses as written. */
+/** This instance of markdown-it keeps the addresses of links as written. */
 const library = Object.assign(new MarkdownIt({ html: true, maxNesting: MAX_DEPTH }), {
   normalizeLink: String,
   normalizeLinkText: String,
