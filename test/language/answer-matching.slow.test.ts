@@ -41,9 +41,9 @@ describe('an expected answer', () => {
     expect(accepts([...Array(200).fill('*'), 'line 999'], lines)).toBe(true)
   })
 
-  it('matches lines as a regular expression does', () => {
+  it('matches lines as a regular expression does', async () => {
     const lines = (...words: string[]) => fc.array(fc.constantFrom(...words), { minLength: 1, maxLength: 7 })
-    fc.assert(
+    await fc.assert(
       fc.property(lines('a', 'b', '*'), lines('a', 'b'), (expected, actual) => {
         const reference = new RegExp(`^${expected.join('').replaceAll('*', '.+')}$`)
         expect(matchAnswer(expected, prose(actual)).ok).toBe(reference.test(actual.join('')))
@@ -151,8 +151,8 @@ describe('a value', () => {
   it.each([
     ['get', (value: string) => stored(value)],
     ['append', (value: string) => printed('append', { status: 'ok', value })],
-  ])('of %s matches its own expected line, and never that of another value', (_, answerOf) => {
-    fc.assert(
+  ])('of %s matches its own expected line, and never that of another value', async (_, answerOf) => {
+    await fc.assert(
       fc.property(pair, ([a, b]) => {
         for (const [one, other] of [
           [a, b],
