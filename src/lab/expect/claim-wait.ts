@@ -239,7 +239,7 @@ function queriesEveryNode({ run }: CommandScope, { claim }: Expectation): boolea
 
 function outcomeOf({ text }: Expectation, evaluation: ClaimEvaluation, elapsedMs: number | null): CommandOutcome {
   if (evaluation.holds) return evaluation.wanted === undefined ? ok() : { ...ok(), note: `as expected: ${evaluation.wanted}` }
-  const why = `${text}, but ${evaluation.actual}${elapsedMs === null ? '' : ` after ${formatSeconds(elapsedMs)}`}`
+  const why = `${text}, but ${evaluation.actual}${elapsedMs === null ? '' : `; the lab waited ${formatSeconds(elapsedMs)}`}`
   const outcome = evaluation.undecided && evaluation.early !== true ? unknown('expected', why) : fail('expected', why)
   return evaluation.violated === undefined ? outcome : { ...outcome, verdicts: [{ name: evaluation.violated, verdict: 'invalid' }] }
 }

@@ -8,16 +8,16 @@ import type { TimeSpan } from '../../network/types.ts'
 import { isClient, isNode } from '../../protocol/endpoint-ids.ts'
 import { leaderLabelsOf } from '../../protocol/leader-labels.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
-import { reasonsOfRequest } from '../../protocol/recorded-reason.ts'
+import { reasonsOfRequest, type TimedReason } from '../../protocol/recorded-reason.ts'
 import { ellipsize } from '../../util/text-width.ts'
 import type { FaultPeriod } from '../run/fault-periods.ts'
 import { AFTEREFFECT_NS, type Explanation, gapsOf, mayBeInFlight, type RunRecord } from './explanation.ts'
 import { fateOf } from './message-fate.ts'
 import { foldMessages } from './message-rows.ts'
-import { chooseQuotes, type QuotedReason } from './quoted-reasons.ts'
+import { chooseQuotes } from './quoted-reasons.ts'
 import { decodeTrace, type RecordedMessage } from './recorded-messages.ts'
 import type { ChosenRequest } from './request-choice.ts'
-import { idsOf, messagesOfRequest, type RequestMessage } from './request-messages.ts'
+import { attemptsOf, idsOf, messagesOfRequest, type RequestMessage } from './request-messages.ts'
 import { classifyRequest } from './request-progress.ts'
 import { reasonOf } from './request-reason.ts'
 import { describeTime, divideTime, NOTICEABLE_NS, type TimeShare } from './time-spent.ts'
@@ -47,9 +47,14 @@ export async function explainRequest(record: RunRecord, request: ChosenRequest):
   const unrelated = wasPassedOn ? all.filter(({ fate }) => fate === 'corrupt') : all
   const hindered = isTroubled ? hinderedMeanwhile(request, messages, unrelated, faults) : []
   const shares = hasTimes ? divideTime(request, messages) : []
-  const quotes = quotesOfRequest(record, request, messages, shares)
-  const quoted = quotes.flatMap(({ nodes }) => nodes)
   const progress = classifyRequest(request, messages, recording, isInFlight)
+  const reasons = relevantReasons(record, request, messages, shares)
+  const quotes = chooseQuotes(reasons, {
+    reached: attemptsOf(client, messages).flatMap(({ to, fate }) => (fate === 'passed' ? [to] : [])),
+    faulty: faults.flatMap(({ fault }) => ('node' in fault ? [fault.node] : [])),
+    refusedBy: progress.kind === 'answered' && !isServed ? progress.reply.from : undefined,
+  })
+  const quoted = reasons.map(({ node }) => node)
   return {
     ...span,
     title: titleOf(record, request),
@@ -65,17 +70,17 @@ export async function explainRequest(record: RunRecord, request: ChosenRequest):
 }
 
 /** If a request was served and spent its time on the links, the waits and refusals of the processes explain nothing. */
-function quotesOfRequest(
+function relevantReasons(
   { reasons }: RunRecord,
   request: ChosenRequest,
   messages: readonly RequestMessage[],
   shares: readonly TimeShare[],
-): QuotedReason[] {
+): TimedReason[] {
   const { client, beginNs, endNs, isServed } = request
   const ids = new Set(messages.filter(({ from }) => from === client).flatMap(idsOf))
   const onLinksNs = shares.reduce((sum, { kind, ns }) => (kind === 'network' || kind === 'distance' ? sum + ns : sum), 0)
   const hasWaited = !isServed || endNs - beginNs - onLinksNs > NOTICEABLE_NS
-  return chooseQuotes(reasonsOfRequest(reasons, request, ids).filter(({ reason }) => hasWaited || reason.decision === 'goes-on'))
+  return reasonsOfRequest(reasons, request, ids).filter(({ reason }) => hasWaited || reason.decision === 'goes-on')
 }
 
 /** Returns the nodes that a fault had cut off from the client, in either direction. */

@@ -1,7 +1,7 @@
 /** Words an explanation in about ten entries. `report/formats/explanation-text.ts` lays them out. */
 
 import { isClient } from '../../protocol/endpoint-ids.ts'
-import { EXPLANATION_COLUMNS, EXPLANATION_MARGIN } from '../../report/formats/explanation-text.ts'
+import { EXPLANATION_COLUMNS, EXPLANATION_MARGIN, explanationLines } from '../../report/formats/explanation-text.ts'
 import type { ExplanationEntry, ExplanationText } from '../../report/result.ts'
 import { plural } from '../../util/plural.ts'
 import { ellipsize, printable, textWidth } from '../../util/text-width.ts'
@@ -12,6 +12,8 @@ import { countOf, type MessageRow } from './message-rows.ts'
 import { describeQuote } from './quoted-reasons.ts'
 import { formatSpan, listIds } from './wording.ts'
 
+/** With the command above it and the header, an answer fits a terminal of 24 rows. */
+const MAX_LINES = 15
 const MAX_ROWS = 7
 /** A chain of messages from one process to the next is shown whole up to this length, since each is a step of the request. */
 const MAX_CHAIN_ROWS = 10
@@ -28,9 +30,42 @@ const GAP_TEXTS: Readonly<Record<RecordGap, string>> = {
 /** For the drops that no fault of the link explains. */
 const DROP_TEXTS: Readonly<Record<string, string>> = { 'queue-full': 'a queue was full', 'send-error': 'the relay could not send it' }
 
-export function wordExplanation(explanation: Explanation, maxRows = roomForRows(explanation)): ExplanationText {
-  const { title, time, gaps, reason, quotes } = explanation
-  const rows = chooseRows(explanation, maxRows)
+/** How many of each part an explanation shows. */
+interface Extent {
+  readonly rows: number
+  readonly events: number
+  readonly quotes: number
+}
+
+/** An explanation that is too long takes the first of these that fits. Each leaves out what bears least on the cause. */
+const SHORTER_EXTENTS: readonly Extent[] = [
+  { rows: 6, events: 2, quotes: 3 },
+  { rows: 5, events: 1, quotes: 3 },
+  { rows: 5, events: 1, quotes: 2 },
+  { rows: 4, events: 1, quotes: 2 },
+  { rows: 4, events: 0, quotes: 2 },
+  { rows: 3, events: 0, quotes: 2 },
+  { rows: 4, events: 0, quotes: 1 },
+  { rows: 3, events: 0, quotes: 1 },
+]
+
+/** The faults, the ending and the deciding reason are always shown, even if they exceed `maxLines`. */
+export function wordExplanation(explanation: Explanation, maxLines = MAX_LINES): ExplanationText {
+  const { events, quotes } = explanation
+  let text = wordExtent(explanation, { rows: roomForRows(explanation), events: events.length, quotes: quotes.length })
+  for (const extent of SHORTER_EXTENTS) {
+    if (explanationLines(text).length <= maxLines) break
+    text = wordExtent(explanation, extent)
+  }
+  return text
+}
+
+function wordExtent(explanation: Explanation, extent: Extent): ExplanationText {
+  const { title, time, gaps, reason, fromNs } = explanation
+  const events = explanation.events.slice(0, extent.events)
+  const quotes = explanation.quotes.slice(0, extent.quotes)
+  // One more row takes no more room than the remark that it is missing.
+  const rows = chooseRows(explanation, explanation.rows.length === extent.rows + 1 ? extent.rows + 1 : extent.rows)
   const omitted = countOf(explanation.rows) - countOf(rows)
   const remarks = [
     ...(rows.some(({ isCertain }) => !isCertain) ? ['? marks what may not belong to this request'] : []),
@@ -38,7 +73,7 @@ export function wordExplanation(explanation: Explanation, maxRows = roomForRows(
     ...gaps.map((gap) => GAP_TEXTS[gap]),
   ]
   const entries = [
-    ...timelineEntries(explanation, rows),
+    ...timelineEntries({ fromNs, events }, rows),
     ...section('record', remarks.length === 0 ? [] : [remarks.join('; ')]),
     ...section('faults', faultTexts(explanation)),
     ...section('time', time === null ? [] : [time]),
@@ -71,7 +106,7 @@ function chooseRows({ rows, reason: { answeredBy } }: Explanation, maxRows: numb
   return rows.filter((row) => chosen.includes(row))
 }
 
-function timelineEntries({ fromNs, events }: Explanation, rows: readonly MessageRow[]): ExplanationEntry[] {
+function timelineEntries({ fromNs, events }: Pick<Explanation, 'fromNs' | 'events'>, rows: readonly MessageRow[]): ExplanationEntry[] {
   const heads = rows.map(({ from, to, label, count, isCertain }) => {
     const times = count > from.length * to.length ? ` (${count})` : ''
     return `${listIds(from)} -> ${listIds(to)}: ${ellipsize(printable(label), MAX_LABEL_CELLS)}${times}${isCertain ? '' : ' ?'}`

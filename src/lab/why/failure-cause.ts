@@ -10,13 +10,12 @@ import type { Run } from '../run/run.ts'
 import { explainRequest } from './explain-request.ts'
 import { AFTEREFFECT_NS, type RunRecord } from './explanation.ts'
 import { wordExplanation } from './explanation-wording.ts'
-import { mostTelling } from './quoted-reasons.ts'
 import { type ChosenRequest, pendingRequestAt, requestAt, requestsOfUser } from './request-choice.ts'
 import { recordOfRun } from './run-record.ts'
+import { NOTICEABLE_NS } from './time-spent.ts'
 
 /** Fewer than `why` shows at the prompt, since a failure has other lines too. */
-const MAX_ROWS = 4
-const MAX_QUOTES = 2
+const MAX_LINES = 11
 /** A request that is open for longer counts as an error with the code `pending`. */
 const OVERDUE_NS = 1e9
 /** The rank of the request that stands for a statistic. Slow requests are what raises a mean. */
@@ -85,8 +84,10 @@ async function explainOwnRequest(run: Run, { command, startNs }: FailedStep): Pr
 async function explain(run: Run, record: RunRecord, request: ChosenRequest): Promise<Pick<FailureCause, 'reason' | 'explanation'>> {
   // The title shortens long operands, and a part of a secret could not be masked later.
   const explanation = await explainRequest(record, run.credentials.mask(request))
-  const brief = { ...explanation, quotes: mostTelling(explanation.quotes, MAX_QUOTES) }
-  return { reason: explanation.reason.code, explanation: wordExplanation(brief, MAX_ROWS) }
+  // The time of a request that failed at once says nothing about the cause.
+  const hasFailedAtOnce = !request.isServed && request.endNs - request.beginNs <= NOTICEABLE_NS
+  const brief = hasFailedAtOnce ? { ...explanation, time: null } : explanation
+  return { reason: explanation.reason.code, explanation: wordExplanation(brief, MAX_LINES) }
 }
 
 function scopeOfStep(run: Run, { command, startNs, markNs }: FailedStep): Scope | null {

@@ -1,4 +1,5 @@
 /** Folds messages into a few rows: one for all messages of a kind that met the same fate. */
+import { isClient } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { FaultPeriod } from '../run/fault-periods.ts'
 import { type Fate, fateOf, keyOfFate } from './message-fate.ts'
@@ -48,10 +49,12 @@ export function foldMessages(
     byLink.find(({ from, label }) => from[0] === row.from[0] && label === row.label) ?? row
   const sentWith = (row: MessageRow): MessageRow =>
     byLink.find((first) => first.from[0] === row.from[0] && first.label === row.label && isTogether(first, row, byLink)) ?? row
+  const hasRetried = (row: MessageRow): boolean =>
+    byLink.some(({ from, label, count }) => from[0] === row.from[0] && label === row.label && count > 1)
   // Later attempts at other nodes get a row of their own, so that the first row shows whom a process asked first.
   const roundOf = (row: MessageRow): string => {
     const first = sentWith(row)
-    const isRepeated = row.count > row.to.length
+    const isRepeated = row.count > row.to.length || (row.from.some(isClient) && hasRetried(row))
     return `from ${row.from} ${isRepeated && first !== firstOfSender(row) ? 'again' : first.atNs}`
   }
   const bySender = merge(byLink, roundOf)
@@ -62,6 +65,9 @@ export function foldMessages(
         ({ from, to, atNs }) => from[0] === row.to[0] && to[0] === row.from[0] && first.atNs + first.transitNs <= atNs && atNs <= row.atNs,
       )
     const isAlike = (first: MessageRow): boolean => `${first.to}` === `${row.to}` && first.label === row.label
+    // A client that tries the nodes in turn gets the same answer from each, again and again.
+    const isRound = row.to.some(isClient) && bySender.some((other) => isAlike(other) && other.count > 1)
+    if (isRound) return (bySender.find(isAlike) ?? row).atNs
     return (bySender.find((first) => isAlike(first) && row.atNs - first.atNs <= TOGETHER_NS && !isAskedSince(first)) ?? row).atNs
   }
   return merge(bySender, (row) => (row.to.length === 1 ? `to ${row.to} ${firstReplyNs(row)}` : `row ${bySender.indexOf(row)}`))

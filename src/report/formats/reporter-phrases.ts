@@ -166,11 +166,10 @@ export function failureLines(result: CaseResult, suite: Pick<SuiteResult, 'repro
   const command = failedCommand(result)
   const lines: string[] = []
   if (command !== null) {
-    lines.push(
-      `command   ${command.command}`,
-      ...hangingIndent('expected  ', command.expected ?? 'ok'),
-      ...hangingIndent('actual    ', answerForReport(command)),
-    )
+    lines.push(`command   ${command.command}`)
+    // That a step should answer `ok` goes without saying, and an explanation needs the room.
+    if (command.expected !== null || result.cause === undefined) lines.push(...hangingIndent('expected  ', command.expected ?? 'ok'))
+    lines.push(...hangingIndent('actual    ', answerForReport(command)))
     // The answer of `check` has the edges already, and that of `expect` is one line.
     const verdict = command.actual.includes('\n') ? undefined : failedCheck(result)?.verdict
     if (verdict !== undefined) lines.push(...formatCycle(verdict).map((line) => `        ${line}`))

@@ -36,8 +36,8 @@ it('counts the errors that the claim counted, and is the same in the terminal, J
   expect([choice, errors[0].code]).toEqual(['typical', 'no-quorum'])
   expect(block.why).toContain(`unserved-ops = ${errors.reduce((sum, { count }) => sum + count, 0)}`)
   const lines = failureLines(block, suite)
-  expect(lines.slice(3, -1)).toEqual(causeLines(block.cause))
-  expect(lines.length).toBeLessThanOrEqual(18)
+  expect(lines.slice(2, -1)).toEqual(causeLines(block.cause))
+  expect(lines.length).toBeLessThanOrEqual(15)
   expect(JSON.stringify(parseXml(toJunit(run(suite))))).toContain(JSON.stringify(lines.join('\n')).slice(1, -1))
   expect(readSavedResult(suite.folder).cases[0].cause).toEqual(block.cause)
 })
@@ -60,7 +60,9 @@ for (const [front, steps, choice, fault] of [
 ]) {
   const result = lab(front, steps)
   it(`explains ${choice ?? 'no'} request after "${steps}"`, async () => {
-    const [{ status, cause }] = (await result()).cases
+    const suite = await result()
+    const [{ status, cause }] = suite.cases
+    if (choice !== undefined) expect(failureLines(suite.cases[0], suite).length).toBeLessThanOrEqual(16)
     expect([status, cause?.choice]).toEqual(['failed', choice])
     if (fault !== undefined) expect(cause.explanation.entries.find(({ label }) => label === 'faults').text).toContain(fault)
   })

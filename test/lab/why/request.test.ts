@@ -66,22 +66,38 @@ it('names the node whose reply ended the request, and not the one that answered 
   expect(reasonAfter({ ...put, node: 'n1' }, [request, slowReply, retry, refusal(599.5)]).answeredBy).toBe('n1')
 })
 
-it("quotes each process's last reason, and the same reason of several once", () => {
+describe('the quotes', () => {
   const said = (node: string, decision, code: string) => ({
     time: 0,
     node,
     reason: { about: { kind: 'request', client: 'c0' } as const, decision, code, rule: code },
   })
-  const reasons = [
-    said('n1', 'waits', 'lease'),
-    said('n2', 'refuses', 'follower'),
-    said('n3', 'refuses', 'follower'),
-    said('n1', 'gives-up', 'quorum'),
-  ]
-  expect(chooseQuotes(reasons).map(({ nodes, reason }) => [...nodes, reason.code])).toEqual([
-    ['n2', 'n3', 'follower'],
-    ['n1', 'quorum'],
-  ])
+  const quoted = (reasons, path?) => chooseQuotes(reasons, path).map(({ nodes, reason }) => [...nodes, reason.code].join(' '))
+  const referrals = [said('n2', 'refuses', 'not-leader'), said('n3', 'refuses', 'not-leader')]
+  const timeout = said('c0', 'gives-up', 'unanswered')
+
+  it("are each process's last reason, the deciding one first, and the same reason of several once", () => {
+    const refusals = [said('n2', 'refuses', 'lost-disk'), said('n3', 'refuses', 'lost-disk')]
+    expect(quoted([said('n1', 'waits', 'lease'), ...refusals, said('n1', 'gives-up', 'quorum')])).toEqual(['n1 quorum', 'n2 n3 lost-disk'])
+  })
+
+  it('have a referral only if the request got no further', () => {
+    expect(quoted([...referrals, said('n1', 'waits', 'commit'), timeout], { reached: ['n1', 'n2', 'n3'] })).toEqual(['n1 commit'])
+    expect(quoted([...referrals, timeout], { reached: ['n1', 'n2', 'n3'] })).toEqual(['c0 unanswered'])
+    expect(quoted([...referrals, timeout], { reached: ['n2', 'n3'] })).toEqual(['n2 n3 not-leader', 'c0 unanswered'])
+  })
+
+  it('prefer the refusal of a node with a fault', () => {
+    const refusals = [said('n1', 'refuses', 'no-leader'), said('n2', 'refuses', 'lost-disk')]
+    expect(quoted(refusals, { reached: ['n1', 'n2'], faulty: ['n2'] })).toEqual(['n2 lost-disk', 'n1 no-leader'])
+  })
+
+  it('begin with the refusal that ended the request', () => {
+    expect(quoted([said('n1', 'waits', 'commit'), ...referrals], { reached: ['n1', 'n2'], refusedBy: 'n2' })).toEqual([
+      'n2 not-leader',
+      'n1 commit',
+    ])
+  })
 })
 
 describe("a request's messages", () => {

@@ -43,7 +43,7 @@ describe('a request', () => {
     expect({ status, facts }).toEqual({ status: 'ok', facts: { reason, fates, gaps: '' } })
     expect(value).toContain(fault)
     // With the reasons that it quotes, the answer still fits a terminal of 24 rows.
-    expect(value.split('\n').length).toBeLessThanOrEqual(20)
+    expect(value.split('\n').length).toBeLessThanOrEqual(15)
     expect(value.split('\n').filter((line) => line.length > 76)).toEqual([])
   })
 

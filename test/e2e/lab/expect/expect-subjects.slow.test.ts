@@ -144,7 +144,7 @@ describe('on a cluster with faults', () => {
       expect(await say(`expect ${text}`), text).toBe('ok')
     expect(await say('expect healthy within 50ms')).toContain('it is degraded')
     expect(await say('expect failed = 0 within 50ms')).toContain('failed = 1')
-    expect(await say('expect failed = 0 for 1s')).toMatch(/after 0\.0s$/)
+    expect(await say('expect failed = 0 for 1s')).toMatch(/waited 0\.0s$/)
   })
 
   test("an expectation on a dead node's state is unknown, negated or not", async () => {
