@@ -20,6 +20,8 @@ import type { PeerMessage } from './peer-messages.ts'
 const RESEND_US = 100 * MS
 /** The shortest time between two events of one type, so that a load does not flood the screen. */
 const EVENT_INTERVAL_US = 250 * MS
+/** Wall clocks count whole milliseconds, so a smaller difference between two of them may be rounding. */
+const MIN_AHEAD_MS = 2
 
 interface SiteOptions {
   readonly name: string
@@ -95,12 +97,14 @@ export class Site {
   }
 
   explainCommitWait(waitUs: number): ReasonDetails {
-    return {
-      code: 'commit-wait',
-      decision: 'waits',
-      rule: `it answers only once the timestamp of the write has surely passed, which needs a commit wait of ${Math.ceil(waitUs / MS)} ms`,
-      setting: durationSetting('uncertainty', this.options.uncertaintyUs),
-    }
+    const { earliest, latest } = this.time
+    const rule = `it answers only once the timestamp of the write has surely passed, which needs a commit wait of ${Math.ceil(waitUs / MS)} ms`
+    const setting = durationSetting('uncertainty', this.options.uncertaintyUs)
+    // A timestamp from this site's own clock is at most `latest`, so the uncertainty explains no more than the width of the interval.
+    const aheadMs = Math.floor((waitUs - (latest - earliest)) / MS)
+    if (aheadMs < MIN_AHEAD_MS) return { code: 'commit-wait', decision: 'waits', rule, setting }
+    const cause = `${aheadMs} ms of that because the timestamp comes from a clock that is or was ahead of its own, the rest for the uncertainty`
+    return { code: 'clock-ahead', decision: 'waits', rule: `${rule}; ${cause}`, setting }
   }
 
   emit(event: TransactionEvent): void {
