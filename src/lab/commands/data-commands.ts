@@ -225,7 +225,7 @@ export function failureOutcome(mode: ReplySource, result: OperationResult, timeo
   if (code === 'timeout')
     return unsuccessful(
       code,
-      `no answer in ${formatDuration(timeoutMs)}${waitsFor ? `: ${waitsFor}` : ''}${outcome === 'info' ? mayHappen : ''}`,
+      `${describeTimeout(result, timeoutMs)}${waitsFor ? `: ${waitsFor}` : ''}${outcome === 'info' ? mayHappen : ''}`,
     )
   if (outcome === 'info' && code === ABANDONED.code) {
     const { why: given } = result
@@ -234,6 +234,13 @@ export function failureOutcome(mode: ReplySource, result: OperationResult, timeo
   // The reason of a failed cas quotes the stored value, which is the user's data.
   if (was !== undefined) return { ...unsuccessful(code, why), ...(was !== null && { quotes: [was] }) }
   return { ...unsuccessful(code, why), ...(quotesUserCode(mode, code) && { quotes: [why] }) }
+}
+
+function describeTimeout({ details }: OperationResult, timeoutMs: number): string {
+  const timeout = formatDuration(timeoutMs)
+  const abortedAfterMs = details?.abortedAfterMs
+  if (typeof abortedAfterMs !== 'number') return `no answer in ${timeout}`
+  return `aborted after ${formatDuration(abortedAfterMs)}, to end within ${timeout}`
 }
 
 function mayHappen(command: DataCommand, isReadOnly: boolean): string {

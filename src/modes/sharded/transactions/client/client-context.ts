@@ -1,8 +1,9 @@
 /** What the transactions of one client share: its clocks, settings and connections, and the deadline of the running operation. */
 
 import type { IsolationLevel } from '../../../../models/transactions.ts'
-import type { EndpointId, Send } from '../../../../protocol/machine.ts'
+import type { EndpointId, MachineEvent, Send } from '../../../../protocol/machine.ts'
 import type { ClientMachineOptions } from '../../../../protocol/mode.ts'
+import { aboutRequest, durationSetting, type ReasonDetails, reasonEvent } from '../../../../protocol/recorded-reason.ts'
 import { LiveOptions } from '../../../shared/settings-reader.ts'
 import { ZoneDistances } from '../../../shared/zone-distances.ts'
 import { controllerIds } from '../../controller/controller-ids.ts'
@@ -24,10 +25,16 @@ export class ClientContext {
   readonly locator: ShardLocator
   /** The messages to send at the end of this step. */
   readonly sends: Send[] = []
+  /** The events to emit at the end of this step. */
+  readonly events: MachineEvent[] = []
   readonly settings: LiveOptions<TransactionOptions>
   incarnation = 1
   nowUs = 0
   wallMs = 0
+  /** When the running operation began. */
+  startUs = 0
+  /** The timeout of the running operation; null once the user has interrupted it. */
+  timeoutUs: number | null = null
   /** When the running operation times out. */
   deadlineUs = 0
   /** The server that the running operation must use for that server's group. */
@@ -89,6 +96,13 @@ export class ClientContext {
   /** Explains a timeout by what the servers last said. */
   get whyLate(): string {
     return this.requests.waitsFor === '' ? 'no answer in time' : `no answer in time: ${this.requests.waitsFor}`
+  }
+
+  recordTimeout(details: Omit<ReasonDetails, 'decision' | 'setting'>): void {
+    const clauses = [this.requests.waitsFor, details.rule ?? ''].filter((clause) => clause !== '')
+    const rule = clauses.length === 0 ? undefined : clauses.join('; ')
+    const setting = this.timeoutUs === null ? undefined : durationSetting('timeout', this.timeoutUs)
+    this.events.push(reasonEvent({ about: aboutRequest(this.client.id), decision: 'gives-up', setting, ...details, rule }))
   }
 
   nextAttemptId(): string {

@@ -3,11 +3,12 @@
  * failure only if the coordinator has logged an abort; without an answer, the outcome is unknown.
  */
 import type { CommitStop } from '../../../../models/transactions.ts'
+import { MS } from '../../../../protocol/time.ts'
 import { ABORT_EXPLANATIONS, type BufferedWrite, type CommitPlan, type PrepareRequest, type TransactionReply } from '../messages.ts'
 import { SINGLE_COORDINATOR } from '../settings.ts'
 import type { ClientContext } from './client-context.ts'
 import { MIGRATION_RETRY_US } from './client-timing.ts'
-import { failure, type Result, type Steps, TransactionError } from './steps.ts'
+import { EarlyAbort, failure, type Result, type Steps, TransactionError } from './steps.ts'
 import { CLEANUP_US, type Transaction } from './transaction.ts'
 
 /** A commit whose prepare requests are ready to be sent, or have been sent. */
@@ -112,6 +113,7 @@ function* awaitCoordinator(
   }
   for (const request of [...sent, ask]) requests.cancel(request)
   if (ask.reply === null) {
+    context.recordTimeout({ code: 'no-outcome', waitsFor: `an outcome from the coordinator ${plan.coordinator}` })
     // The commit has timed out. Ask the coordinator to end it, so that its locks are released before they expire.
     requests.send(plan.coordinator, { type: 'txn-ask', id, action: action ?? 'abort' }, { expiresUs: context.nowUs + CLEANUP_US })
     transaction.release()
@@ -119,9 +121,16 @@ function* awaitCoordinator(
     if (typeof ask.reply.outcome === 'string') transaction.release()
     else transaction.lockingGroups.clear()
     const hasTimedOut = action === undefined && abortUs === Number.POSITIVE_INFINITY && ask.reply.outcome === 'aborted'
-    if (hasTimedOut) throw new TransactionError('timeout', `${context.whyLate}; the transaction was aborted`, context.requests.waitsFor)
+    if (hasTimedOut) failAfterEarlyAbort(context)
   }
   return ask.reply
+}
+
+function failAfterEarlyAbort(context: ClientContext): never {
+  const rule = 'the client asks for an abort shortly before its timeout, so that the outcome is known'
+  context.recordTimeout({ code: 'aborts-early', waitsFor: 'the commit', rule })
+  const afterMs = Math.round((context.nowUs - context.startUs) / MS)
+  throw new EarlyAbort(`${context.whyLate}; the transaction was aborted`, context.requests.waitsFor, afterMs)
 }
 
 function resultOf(context: ClientContext, { transaction, plan }: Commit, reply: TransactionReply | null): Result {

@@ -68,9 +68,16 @@ export function* readKeys(context: ClientContext, keys: readonly string[], plan:
     for (;;) {
       for (const [key, read] of pending) advance(key, read)
       if (pending.size === 0) return results
+      if (context.isOutOfTime) recordUnread(context, [...pending.values()])
       yield* context.wait([...pending.values()].some(({ request }) => request === null) ? MIGRATION_RETRY_US : timing.mapSuspectUs)
     }
   } finally {
     for (const { request } of pending.values()) requests.cancel(request)
   }
+}
+
+function recordUnread(context: ClientContext, reads: readonly PendingRead[]): void {
+  const groups = new Set(reads.flatMap(({ request }) => request?.target ?? []))
+  if (groups.size === 0) context.recordTimeout({ code: 'shard-moved', waitsFor: 'the new owner of a shard' })
+  else context.recordTimeout({ code: 'unread', waitsFor: `a value from ${[...groups].join(' ')}` })
 }

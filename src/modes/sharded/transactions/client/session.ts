@@ -21,7 +21,7 @@ import type { ClientContext } from './client-context.ts'
 import { abortCommit, commit, type HeldCommit, resumeCommit } from './commit.ts'
 import { isDataOperation, runDataOperation, SIZE_LIMITS } from './data-operations.ts'
 import { readKeys } from './key-reader.ts'
-import { catching, failure, type Result, type Steps, TransactionError } from './steps.ts'
+import { catching, EarlyAbort, failure, type Result, type Steps, TransactionError } from './steps.ts'
 import { runStatement } from './table-statements.ts'
 import { Transaction } from './transaction.ts'
 
@@ -220,6 +220,8 @@ function failureOr<T>(result: T | TransactionError): T | Result {
   return result instanceof TransactionError ? failureOf(result) : result
 }
 
-function failureOf({ code, message, waitsFor }: TransactionError): Result {
-  return { ...failure(code, message), ...(waitsFor !== '' && { waitsFor }) }
+function failureOf(error: TransactionError): Result {
+  const { code, message, waitsFor } = error
+  const result = { ...failure(code, message), ...(waitsFor !== '' && { waitsFor }) }
+  return error instanceof EarlyAbort ? { ...result, details: { abortedAfterMs: error.afterMs } } : result
 }

@@ -23,6 +23,17 @@ export class TransactionError extends Error {
   }
 }
 
+/** The timeout of a commit that the client had aborted before its deadline, so that the outcome is definite. */
+export class EarlyAbort extends TransactionError {
+  /** Since the operation began. */
+  readonly afterMs: number
+
+  constructor(why: string, waitsFor: string, afterMs: number) {
+    super('timeout', why, waitsFor)
+    this.afterMs = afterMs
+  }
+}
+
 /** Runs the steps, and returns a TransactionError instead of throwing it. */
 export function* catching<T>(steps: Steps<T>): Steps<T | TransactionError> {
   try {

@@ -33,6 +33,7 @@ export class TransactionClient implements Machine {
     const output = this.#plainClient.step({ nowUs, wallMs, inputs: plainInputs })
     output.deadlineUs = Math.min(output.deadlineUs, wakeUs, this.#session.sendHeartbeats(), context.requests.flush(nowUs, output.send))
     if (context.sends.length > 0) output.send.push(...context.sends.splice(0))
+    if (context.events.length > 0) output.events.push(...context.events.splice(0))
     if (this.#results.length > 0) output.results.push(...this.#results.splice(0))
     return output
   }
@@ -64,7 +65,10 @@ export class TransactionClient implements Machine {
   #control(control: Control): boolean {
     if (control.type === 'reach') this.#context.requests.reachable = control.nodes
     if (control.type === 'set') this.#context.settings.set(control.name, control.value)
-    if (control.type === 'give-up') this.#context.deadlineUs = this.#context.nowUs
+    if (control.type === 'give-up') {
+      this.#context.deadlineUs = this.#context.nowUs
+      this.#context.timeoutUs = null
+    }
     if (control.type !== 'invoke') return false
     const { operation } = control
     if (this.#running === null && this.#queue.length === 0 && !this.#session.handles(operation)) return false
@@ -91,6 +95,8 @@ export class TransactionClient implements Machine {
       const operation = this.#queue.shift()
       if (operation === undefined) return Number.POSITIVE_INFINITY
       if (this.#session.handles(operation)) {
+        context.startUs = context.nowUs
+        context.timeoutUs = operation.timeoutUs
         context.deadlineUs = context.nowUs + operation.timeoutUs
         context.via = operation.via
         context.key = operation.key
