@@ -1,7 +1,7 @@
 /** Runs one client operation (a read, a write, or a read followed by a write) and turns the replies into its result. */
 
 import { assert } from '../../../protocol/assert.ts'
-import { abbreviateIds } from '../../../protocol/endpoint-ids.ts'
+import { abbreviateIds, compareIds } from '../../../protocol/endpoint-ids.ts'
 import type { Operation, OperationResult, VersionLineage } from '../../../protocol/machine.ts'
 import { formatMembershipHistory } from '../ring/membership-history.ts'
 import type { DynamoReply, DynamoRequest, QuorumTally, ReadVersion } from '../rpc/client-messages.ts'
@@ -196,8 +196,9 @@ export class OperationRunner {
 
 function failureReasonOf({ answer, refusal, attempts }: RequestOutcome): readonly [code: string, why: string] {
   if (answer?.type === 'unmet') {
-    const missing = answer.missing.length === 0 ? '' : `, missing ${abbreviateIds(answer.missing)}`
-    return ['no-quorum', `${answer.got} of ${answer.needed} answered${formatZone(answer)}${missing}`]
+    // The coordinator cannot tell a late reply from a lost one.
+    const without = answer.missing.length === 0 ? '' : `, without ${abbreviateIds(answer.missing.toSorted(compareIds))}`
+    return ['no-quorum', `${answer.got} of ${answer.needed}${formatZone(answer)} answered in time${without}`]
   }
   if (answer !== null && answer.type !== 'refused') return ['malformed', `unexpected reply of type ${answer.type}`]
   if (refusal !== null) return [refusal.code, refusal.why]

@@ -76,7 +76,7 @@ export type DynamoReply = { readonly map?: string } & (
       /** The versions that a get found, one per write id. Null for a put. */
       readonly versions: readonly ReadVersion[] | null
     })
-  /** The quorum was not met. `missing` lists the replicas that did not reply. */
+  /** The quorum was not met. `missing` lists the replicas without a reply that counted in time. */
   | (QuorumTally & {
       readonly type: 'unmet'
       readonly needed: number

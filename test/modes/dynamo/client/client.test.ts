@@ -243,12 +243,16 @@ describe('quorums', () => {
     const client = new Scripted(nodes(() => unmet(true)))
     const result = client.call('put', 'cart', 'milk')
     expect(result).toMatchObject({ outcome: 'info', code: 'no-quorum', lineage: { made: 'c1.1' } })
-    expect(result.why).toBe('1 of 2 answered, missing n2 n3; it may still happen')
+    expect(result.why).toBe('1 of 2 answered in time, without n2 n3; it may still happen')
   })
 
   test('a put refused before anything was written fails definitely', () => {
     const client = new Scripted(nodes(() => unmet(false)))
-    expect(client.call('put', 'cart', 'milk')).toMatchObject({ outcome: 'fail', code: 'no-quorum', why: '1 of 2 answered, missing n2 n3' })
+    expect(client.call('put', 'cart', 'milk')).toMatchObject({
+      outcome: 'fail',
+      code: 'no-quorum',
+      why: '1 of 2 answered in time, without n2 n3',
+    })
   })
 
   test('a get that missed its quorum fails definitely, since it changes nothing', () => {
