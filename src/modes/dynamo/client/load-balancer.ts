@@ -3,10 +3,12 @@
 import type { Control, EndpointId, InspectQuery } from '../../../protocol/machine.ts'
 import type { HelperMachineOptions } from '../../../protocol/mode.ts'
 import type { Random } from '../../../protocol/random.ts'
+import { aboutRequest, type ReasonDetails, reasonEvent } from '../../../protocol/recorded-reason.ts'
 import { readFields } from '../../../util/schema.ts'
 import { DisklessMachine } from '../../shared/diskless-machine.ts'
 import { LiveOptions } from '../../shared/settings-reader.ts'
 import { ZoneDistances } from '../../shared/zone-distances.ts'
+import { explainFailedForward, explainForwardedUnmet } from '../coordinator/request-reasons.ts'
 import type { MessageBody } from '../core/node-context.ts'
 import { MAX_MEMBERSHIP_CHANGES, mergeHistories, parseMembershipChanges } from '../membership/history-parse-and-merge.ts'
 import { ringMembersOf } from '../ring/membership-history.ts'
@@ -17,7 +19,7 @@ import { IncarnationFencing } from '../rpc/incarnation-fencing.ts'
 import { DynamoRpcCaller } from '../rpc/rpc-caller.ts'
 import { type DynamoOptions, parseDynamoOptions, settings as settingSpecs } from '../settings.ts'
 import { ProbedSuspicions } from './probed-suspicions.ts'
-import { readDistanceUs } from './reply-parser.ts'
+import { parseClientReply, readDistanceUs } from './reply-parser.ts'
 import { ExpiringSuspicions, type Suspicions } from './suspicions.ts'
 
 const MAX_IN_FLIGHT = 2_048
@@ -127,6 +129,7 @@ export class DynamoLoadBalancer extends DisklessMachine {
     } else if (unmet !== null) this.#passReply(request, unmet)
     else {
       this.#inFlight--
+      this.#record(request, { code: 'no-node', decision: 'gives-up', from: [...tried], rule: 'it tries each node once' })
       this.#refuse(from, id, { code: 'not-here', why: 'no node answers', maybe })
     }
   }
@@ -137,6 +140,7 @@ export class DynamoLoadBalancer extends DisklessMachine {
     this.#fencing.call(node, request.body, this.#timeoutUs, (reply) => {
       if (reply === null) {
         this.#suspicions.recordTimeout(node)
+        this.#record(request, explainFailedForward(node, 'silent'))
         request.maybe ||= request.body.type === 'put'
         this.#forward(request)
         return
@@ -162,7 +166,14 @@ export class DynamoLoadBalancer extends DisklessMachine {
     suspicions.findAlternative(others, (other) => (other === null ? this.#passReply(request, unmet) : this.#send(request, other)))
   }
 
-  #passReply({ from, id, maybe }: ForwardedRequest, reply: MessageBody): void {
+  #record({ from, id }: ForwardedRequest, details: ReasonDetails): void {
+    this.output.events.push(reasonEvent({ about: aboutRequest(from, id), ...details }))
+  }
+
+  #passReply(request: ForwardedRequest, reply: MessageBody): void {
+    const { from, id, maybe } = request
+    const unmet = reply.type === 'unmet' ? parseClientReply(reply) : undefined
+    if (unmet?.type === 'unmet') this.#record(request, explainForwardedUnmet(unmet))
     this.#inFlight--
     this.#forwarded++
     this.#reply(from, { ...reply, ...(maybe && reply.maybe === false && { maybe }), re: id })

@@ -1,4 +1,7 @@
-/** Records why one request waits or fails at this node. A forwarded request does not name its client, so only the first node records. */
+/**
+ * Records why one request waits or fails at this node. A forwarded request does not name its client, so only the first node or the load
+ * balancer records.
+ */
 import { compareIds, isClient } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { aboutRequest, durationSetting, REASON_EVENT, type ReasonDetails } from '../../../protocol/recorded-reason.ts'
@@ -8,6 +11,16 @@ import type { DynamoReply } from '../rpc/client-messages.ts'
 import type { TargetPlan } from './target-selection.ts'
 
 type Unmet = Extract<DynamoReply, { type: 'unmet' }>
+
+export function explainFailedForward(to: EndpointId, outcome: 'declined' | 'silent'): ReasonDetails {
+  const rule = `it had forwarded the request, and ${to} ${outcome === 'declined' ? 'declined it' : 'reported no outcome in time'}`
+  return { code: 'forward-failed', decision: 'goes-on', waitsFor: 'an outcome', from: [to], rule }
+}
+
+export function explainForwardedUnmet({ node, needed, got, missing }: Unmet): ReasonDetails {
+  const rule = `it had forwarded the request to ${node}, which needed ${plural(needed, 'reply', 'replies')} and could count on ${got}`
+  return { code: 'no-quorum', decision: 'gives-up', waitsFor: 'a reply', from: missing, rule }
+}
 
 export class RequestReasons {
   readonly #ctx: NodeContext
@@ -44,14 +57,12 @@ export class RequestReasons {
 
   onForwardFailed(to: EndpointId, outcome: 'declined' | 'silent'): void {
     this.#failedCoordinators = [...this.#failedCoordinators, to]
-    const rule = `it had forwarded the request, and ${to} ${outcome === 'declined' ? 'declined it' : 'reported no outcome in time'}`
-    this.#record({ code: 'forward-failed', decision: 'goes-on', waitsFor: 'an outcome', from: [to], rule })
+    this.#record(explainFailedForward(to, outcome))
   }
 
   /** Another node has coordinated the request, and reports that its quorum was not met. */
-  onForwardedUnmet({ node, needed, got, missing }: Unmet): void {
-    const rule = `it had forwarded the request to ${node}, which needed ${plural(needed, 'reply', 'replies')} and could count on ${got}`
-    this.#record({ code: 'no-quorum', decision: 'gives-up', waitsFor: 'a reply', from: missing, rule })
+  onForwardedUnmet(unmet: Unmet): void {
+    this.#record(explainForwardedUnmet(unmet))
   }
 
   /** `refuses`: too few nodes were left to ask. `gives-up`: too few of those that were asked have replied. */
