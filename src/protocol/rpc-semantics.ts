@@ -42,3 +42,10 @@ export function readRpcSemantics(settings: Settings): RpcSemantics {
 export function sentCopiesOf(facts: ResultFacts | undefined): number | null {
   return typeof facts?.copies === 'number' ? facts.copies : null
 }
+
+/** The reason of a client that gives up a write under `rpc=maybe`. */
+export const NEVER_REPEATS = {
+  code: 'never-repeats',
+  rule: 'it never repeats a write that may have arrived',
+  setting: 'rpc=maybe',
+} as const

@@ -6,6 +6,7 @@ import { followersIn } from './role-map.ts'
 import type { ServerState } from './server-state.ts'
 import { refuseClient } from './serving/client-replies.ts'
 import { PrimaryState } from './serving/primary-volatile-state.ts'
+import { recordRemovedBackups } from './serving/request-reasons.ts'
 import { situations } from './situations.ts'
 
 export function applyRoleMap(state: ServerState, map: RoleMap): void {
@@ -50,6 +51,7 @@ function updatePrimaryState(state: ServerState): void {
   }
   state.primaryState = primaryState
   primaryState.epochStartIndex = log.last
+  recordRemovedBackups(state, primaryState)
   const followerIds = followersIn(map)
   for (const follower of primaryState.followers.keys()) if (!followerIds.includes(follower)) primaryState.followers.delete(follower)
   for (const follower of followerIds) {

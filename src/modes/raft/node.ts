@@ -27,7 +27,7 @@ import {
 import { notifyRefusedClients } from './replication/client-refusals.ts'
 import { applyCommitted } from './replication/client-writes.ts'
 import { advanceCommit, replicate, sendHeartbeats } from './replication/log-replication.ts'
-import { recordLeaderWaits } from './request-reasons.ts'
+import { recordLeaderWaits, silentVoters } from './request-reasons.ts'
 import type { RaftOptions } from './settings.ts'
 import { parseRaftOptions, settings } from './settings.ts'
 import { situations } from './situations.ts'
@@ -100,6 +100,11 @@ export class RaftNode implements Machine {
     if (!Number.isFinite(electionDeadlineUs) || !canCampaign(this.raft)) return { reachedQuorums }
     const leftMs = Math.max(0, Math.ceil((electionDeadlineUs - nowUs) / 1000))
     return { reachedQuorums, electionTimer: { leftMs, maxMs: options.electionMaxUs / 1000 } }
+  }
+
+  /** The voters that have not answered this node's bid to lead; empty unless it is a candidate or a pre-candidate. */
+  get silentVoters(): EndpointId[] {
+    return silentVoters(this.raft)
   }
 
   shownState(): object {

@@ -2,12 +2,14 @@
 import { QUORUM_LOST } from '../../protocol/leader-labels.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import { aboutRequest, type ReasonDetails } from '../../protocol/recorded-reason.ts'
+import { MS } from '../../protocol/time.ts'
+import { formatDurationRange } from '../../util/units.ts'
 import type { RefusalCode } from '../shared/client/messages.ts'
 import type { ClientAttempt } from '../shared/replication/refused-clients.ts'
 import type { LeaderState, RaftState } from './node-state.ts'
 import type { FollowerProgress } from './replication/follower-progress.ts'
 
-/** A follower counts as answering if the leader has heard from it within this many heartbeats. */
+/** A node counts as answering if it was heard within this many heartbeats. */
 const RECENT_HEARTBEATS = 2
 
 export function recordRefusal(raft: RaftState, asked: ClientAttempt, code: RefusalCode): void {
@@ -22,17 +24,27 @@ function explainRefusal(raft: RaftState, code: RefusalCode): ReasonDetails | nul
   if (code === 'handing-over') return { code, decision, rule: `it is handing its leadership over to ${leadership?.transfer?.to}` }
   if (code !== 'no-leader' || leadership !== null) return null
   if (leader === null) return explainNoLeader(raft)
+  if (raft.nowUs - raft.lastLeaderContactUs > RECENT_HEARTBEATS * raft.options.heartbeatUs) return explainSilentLeader(raft, leader)
   return { code: 'not-leader', decision, rule: `only the leader takes writes, and it takes ${leader} for the leader` }
 }
 
+function explainSilentLeader({ options }: RaftState, leader: EndpointId): ReasonDetails {
+  const rule = `it still takes ${leader} for the leader, and starts no election before its timeout has passed on its own clock`
+  const setting = `election=${formatDurationRange({ lowMs: options.electionMinUs / MS, highMs: options.electionMaxUs / MS })}`
+  return { code: 'awaits-election-timeout', decision: 'refuses', waitsFor: 'a heartbeat', from: [leader], rule, setting }
+}
+
 function explainNoLeader(raft: RaftState): ReasonDetails {
-  const { candidacy, membership, id } = raft
   const decision = 'refuses'
   if (raft.lostDisk) return { code: 'lost-disk', decision, rule: 'it knows no leader, and may not vote, because it lost its disk' }
-  const silent = membership.others(id).filter((peer) => membership.isVoter(peer) && candidacy?.votes.has(peer) === false)
+  const silent = silentVoters(raft)
   if (silent.length === 0) return { code: 'no-leader', decision, rule: 'it knows no leader' }
   const rule = `it knows no leader, and needs the votes of ${describeQuorum(raft)} to become one`
   return { code: 'no-leader', decision, waitsFor: 'votes', from: silent, rule }
+}
+
+export function silentVoters({ candidacy, membership, id }: RaftState): EndpointId[] {
+  return membership.others(id).filter((peer) => membership.isVoter(peer) && candidacy?.votes.has(peer) === false)
 }
 
 /** Records that a follower still lacks the leader's read index for these reads, or has given them up. */

@@ -8,7 +8,7 @@ import type { Control, EndpointId, InspectQuery, Operation, OperationResult } fr
 import type { ClientMachineOptions, Settings } from '../../protocol/mode.ts'
 import type { Random } from '../../protocol/random.ts'
 import { aboutRequest, durationSetting, type ReasonDetails, reasonEvent } from '../../protocol/recorded-reason.ts'
-import { type RpcSemantics, readRpcSemantics, rpcSetting } from '../../protocol/rpc-semantics.ts'
+import { NEVER_REPEATS, type RpcSemantics, readRpcSemantics, rpcSetting } from '../../protocol/rpc-semantics.ts'
 import { reached } from '../../protocol/situations.ts'
 import { MS } from '../../protocol/time.ts'
 import { plural } from '../../util/plural.ts'
@@ -284,7 +284,7 @@ export class ShardClient extends DisklessMachine {
   #onTimeout(active: ActiveOperation): void {
     const { operation, isIndeterminate, group, waitsFor, waitCode, lockWait } = active
     const setting = active.isGivenUp ? undefined : durationSetting('timeout', operation.timeoutUs)
-    this.#recordReason({ ...this.#explainTimeout(active), decision: 'gives-up', setting })
+    this.#recordReason({ decision: 'gives-up', setting, ...this.#explainTimeout(active) })
     if (lockWait !== null) this.output.send.push(lockWait.cancel())
     if (isIndeterminate && group === null && operation.f !== 'get') reached(situations.unsureAtTimeout)
     const isUnknown = isIndeterminate || (group !== null && operation.f !== 'get')
@@ -316,7 +316,8 @@ export class ShardClient extends DisklessMachine {
     const servers = serversOf(group, this.#options.replicas)
     const isCutOff = active.operation.via === undefined && servers.every((id) => this.#reach?.includes(id) === false)
     if (isCutOff) return { code: 'no-route', rule: `its links to all servers of ${group} are cut` }
-    return { code: 'unanswered', waitsFor: `a result from the group ${group}` }
+    const result = `a result from the group ${group}`
+    return active.rpc === 'maybe' ? { ...NEVER_REPEATS, waitsFor: result } : { code: 'unanswered', waitsFor: result }
   }
 
   #recordReason(details: ReasonDetails): void {

@@ -60,6 +60,21 @@ function explainHeldReply(state: ServerState, primaryState: PrimaryState, { inde
   return { code: 'awaits-backup', decision, waitsFor: 'an acknowledgement', from, rule, setting: `replication=${options.replication}` }
 }
 
+/** Called with a new role map, while `followers` still has the earlier backups. A synchronous primary stops waiting for a removed one. */
+export function recordRemovedBackups(state: ServerState, { followers, pending, commitIndex }: PrimaryState): void {
+  const { map, options } = state
+  if (options.replication !== 'sync') return
+  const removed = [...followers].filter(([id, { isBackup }]) => isBackup && !map.backups.includes(id))
+  for (const { client, reply, index, round } of pending) {
+    const lacking = removed.filter(([, backup]) => (index > commitIndex && backup.match < index) || backup.round < round)
+    if (lacking.length === 0) continue
+    const from = lacking.map(([id]) => id)
+    const rule = `the monitor took ${from.join(' ')} out of the backups in epoch ${map.epoch}`
+    const details = { code: 'backup-removed', decision: 'goes-on', waitsFor: 'an acknowledgement', from, rule } as const
+    state.recordReason(aboutRequest(client, reply.request), details)
+  }
+}
+
 /** Called for each write that a semi-synchronous primary answers after it has fallen back to asynchronous replication. */
 export function recordSemiSyncFallback(state: ServerState, primaryState: PrimaryState, { client, reply, index }: PendingReply): void {
   const from = backupsWithout(state, primaryState, index)

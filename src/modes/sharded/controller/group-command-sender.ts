@@ -36,6 +36,7 @@ export class GroupCommandSender {
   readonly #send: GroupCommandSenderOptions['send']
   readonly #steps = new Map<number, GroupCommandStep>()
   #postponed: { readonly step: GroupCommandStep; readonly untilUs: number }[] = []
+  readonly #lockedOut = new WeakSet<GroupCommandStep>()
   #operations = 0
 
   constructor({ id, groups, settings: given, random, send }: GroupCommandSenderOptions) {
@@ -77,6 +78,11 @@ export class GroupCommandSender {
     this.#clients.get(step.group)?.invoke({ id, f: step.f, key: step.command.id, value, timeoutUs: COMMAND_TIMEOUT_US })
   }
 
+  /** Whether the group's latest answer to the step was that a transaction holds a lock in the shard. */
+  isLockedOut(step: GroupCommandStep): boolean {
+    return this.#lockedOut.has(step)
+  }
+
   receive(group: string, from: EndpointId, raw: unknown): void {
     this.#clients.get(group)?.receive(from, raw)
   }
@@ -103,6 +109,8 @@ export class GroupCommandSender {
     const step = this.#steps.get(id)
     this.#steps.delete(id)
     if (step === undefined) return
+    if (code === 'locked') this.#lockedOut.add(step)
+    else this.#lockedOut.delete(step)
     // `gone` means that the group has already handed over and dropped the shard, so the migration is nearly complete.
     if (outcome === 'ok' || code === 'gone') step.onDone(outcome === 'ok' ? value : null)
     else if (code === 'old-map' || code === 'not-frozen') step.anew()

@@ -1,6 +1,9 @@
 /** The controller serves the shard map to clients, and validates and plans changes. `shard-migrator.ts` carries them out. */
+
+import { isClient } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId, Message } from '../../../protocol/machine.ts'
 import type { HelperMachineOptions } from '../../../protocol/mode.ts'
+import { aboutRequest, REASON_EVENT } from '../../../protocol/recorded-reason.ts'
 import { reached } from '../../../protocol/situations.ts'
 import { MS } from '../../../protocol/time.ts'
 import type { ChangeProgress } from '../../shared/client/messages.ts'
@@ -80,6 +83,7 @@ export class ShardController implements ControllerLogic {
     this.#commandSender = new GroupCommandSender({ id, groups, settings, random, send })
     this.#migrator = new ShardMigrator({
       commandSender: this.#commandSender,
+      nowUs: () => this.#nowUs,
       state: () => this.#state,
       persist: (state) => this.#persist(state),
       onAllMoved: () => host.emit('moved', { parts: this.#plannedMoves, version: this.#state.map.version }),
@@ -147,10 +151,17 @@ export class ShardController implements ControllerLogic {
 
   receive(from: EndpointId, raw: unknown): void {
     const message = parseControllerRequest(raw)
+    if (isClient(from)) this.#recordStuckMove(from)
     if (message?.type === 'map-wanted') this.#sendMap(from, message.version)
     else if (message?.type === 'row-wanted') this.#onDirectoryLookup(from, message)
     else if (message?.type === 'change') this.#onChangeRequest(from, message)
     else if (from.startsWith('n')) this.#commandSender.receive(groupOf(from, this.#options.replicas), from, raw)
+  }
+
+  /** A client that waits for a moving shard keeps asking for the map. */
+  #recordStuckMove(client: EndpointId): void {
+    const details = this.#migrator.explainWait(this.#options.replicas)
+    if (details !== null) this.#host.emit(REASON_EVENT, { reason: { about: aboutRequest(client), ...details } })
   }
 
   #sendMap(to: EndpointId, version: number): void {

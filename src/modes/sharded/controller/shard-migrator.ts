@@ -2,16 +2,22 @@
  * Runs shard migrations, splits and merges, one at a time. Each step is idempotent, so a new controller can repeat an interrupted operation
  * from its start.
  */
+import type { ReasonDetails } from '../../../protocol/recorded-reason.ts'
 import { reached } from '../../../protocol/situations.ts'
+import { MS } from '../../../protocol/time.ts'
 import type { ShardCommand } from '../group/shard-state-machine.ts'
-import type { AssignedShard } from '../shard-map/shard-map.ts'
+import { type AssignedShard, serversOf } from '../shard-map/shard-map.ts'
 import { situations } from '../situations.ts'
 import { applyReshape } from './change-planner.ts'
 import type { GroupCommandSender, GroupCommandStep } from './group-command-sender.ts'
 import type { ShardControllerState, ShardReshape } from './persistent-state.ts'
 
+/** A step of a move is one write to a group, which takes far less than this. */
+const STUCK_AFTER_US = 250 * MS
+
 interface ShardMigratorOptions {
   readonly commandSender: GroupCommandSender
+  nowUs(): number
   state(): ShardControllerState
   persist(state: ShardControllerState): void
   onAllMoved(): void
@@ -20,6 +26,8 @@ interface ShardMigratorOptions {
 export class ShardMigrator {
   readonly #options: ShardMigratorOptions
   #isBusy = false
+  /** The latest command, which is unanswered while the migrator is busy. */
+  #awaited: { readonly step: GroupCommandStep; readonly sinceUs: number } | null = null
   #keysInShard = 0
   movedKeys = 0
 
@@ -30,6 +38,23 @@ export class ShardMigrator {
   /** Abandons the operation in progress, so that `advance` starts it again. */
   reset(): void {
     this.#isBusy = false
+  }
+
+  /** Returns why the move in progress is stuck, or null if none is. */
+  explainWait(replicas: number): ReasonDetails | null {
+    const { commandSender, nowUs, state } = this.#options
+    const [move] = state().moves
+    if (!this.#isBusy || this.#awaited === null || nowUs() - this.#awaited.sinceUs < STUCK_AFTER_US) return null
+    const { step } = this.#awaited
+    if (move?.[0] !== step.command.id || state().reshape !== null) return null
+    const [shard, to] = move
+    const decision = 'waits'
+    if (commandSender.isLockedOut(step)) {
+      const rule = `it cannot move the shard ${shard} to ${to} while a prepared transaction has a lock in it`
+      return { code: 'move-locked', decision, rule }
+    }
+    const rule = `it is moving the shard ${shard} to ${to}, and ${step.group} has not confirmed its step`
+    return { code: 'move-unconfirmed', decision, from: serversOf(step.group, replicas), rule }
   }
 
   advance(): void {
@@ -59,7 +84,8 @@ export class ShardMigrator {
   }
 
   #sendCommand(step: Omit<GroupCommandStep, 'anew'>): void {
-    this.#options.commandSender.submit({ ...step, anew: () => this.reset() })
+    this.#awaited = { step: { ...step, anew: () => this.reset() }, sinceUs: this.#options.nowUs() }
+    this.#options.commandSender.submit(this.#awaited.step)
   }
 
   /** Copies a shard to another group chunk by chunk. If the source has already dropped the shard, the copy must have finished earlier. */

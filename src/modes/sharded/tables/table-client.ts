@@ -17,6 +17,7 @@ import {
   type StepInput,
 } from '../../../protocol/machine.ts'
 import type { ClientMachineOptions } from '../../../protocol/mode.ts'
+import { durationSetting, isReasonEvent, type RecordedReason, reasonEvent } from '../../../protocol/recorded-reason.ts'
 import { AT_MOST_ONCE_SETTINGS } from '../../../protocol/rpc-semantics.ts'
 import { EmbeddedClient } from '../../shared/client/embedded-client.ts'
 import { MAX_QUEUED } from '../../shared/client/mode-parameters.ts'
@@ -203,12 +204,21 @@ export class TableClient implements Machine {
     for (const [i, lane] of this.#lanes.entries()) {
       const output = lane.step(this.#nowUs)
       this.#output.send.push(...(output?.send ?? []))
+      for (const { reason } of output?.events.filter(isReasonEvent) ?? []) this.#recordLaneReason(reason)
       for (const { id: _, attempts: __, ...answer } of output?.results ?? []) {
         if (this.#active !== null) this.#active.answers[i] = answer
         hasProgress = true
       }
     }
     return hasProgress
+  }
+
+  /** A lane's timeout is only what was left of the statement's. */
+  #recordLaneReason(reason: RecordedReason): void {
+    if (this.#active === null) return
+    const isTimeout = reason.decision === 'gives-up' && reason.setting !== undefined
+    const setting = isTimeout ? durationSetting('timeout', this.#active.operation.timeoutUs) : reason.setting
+    this.#output.events.push(reasonEvent({ ...reason, setting }))
   }
 
   #finish({ id }: Operation, answer: StatementResult): void {

@@ -2,7 +2,7 @@
 
 import type { EndpointId, Operation, OperationResult } from '../../../protocol/machine.ts'
 import { durationSetting, type ReasonDetails } from '../../../protocol/recorded-reason.ts'
-import type { RpcSemantics } from '../../../protocol/rpc-semantics.ts'
+import { NEVER_REPEATS, type RpcSemantics } from '../../../protocol/rpc-semantics.ts'
 import type { NodeReply } from './messages.ts'
 import type { ClientProfile } from './mode-parameters.ts'
 import { outcomeOfStore } from './store-outcome.ts'
@@ -138,6 +138,7 @@ export class PendingOperation {
     if (this.waitReason !== null) return { ...givesUp, code: 'change-unfinished', rule: this.waitReason }
     if (leaderHint !== null && operation.via === undefined && !canReach(leaderHint))
       return { ...givesUp, code: 'no-route', rule: `${this.#profile.phrases.leads(leaderHint)}, but the link to it is cut` }
+    if (this.rpc === 'maybe' && !this.isDefinitelyNotApplied) return { ...givesUp, ...NEVER_REPEATS, from: this.waiting ? [target] : [] }
     // The deadline may have cut the last attempt short, so that one counts only if it was the first.
     const from = this.waiting && this.timeouts + this.refusals === 0 ? [target] : this.silent
     if (from.length > 0) return { ...givesUp, code: 'unanswered', from }

@@ -5,6 +5,7 @@
  */
 
 import type { WipedControllerStatus } from '../../../protocol/controller-majority-loss.ts'
+import { isClient } from '../../../protocol/endpoint-ids.ts'
 import {
   type Control,
   type EndpointId,
@@ -20,6 +21,7 @@ import {
   type StepInput,
 } from '../../../protocol/machine.ts'
 import type { HelperMachineOptions, Settings } from '../../../protocol/mode.ts'
+import { aboutRequest, type ReasonSubject, reasonEvent } from '../../../protocol/recorded-reason.ts'
 import { reached } from '../../../protocol/situations.ts'
 import { MS } from '../../../protocol/time.ts'
 import { formatDurationRange } from '../../../util/units.ts'
@@ -55,6 +57,7 @@ interface HeldMessage {
 const KEY = 'kept'
 const TIMEOUT_US = 2_000_000
 const LOSS_NOTICE_INTERVAL_US = 200_000
+const CLUSTER_REASON_INTERVAL_US = 100_000
 /** Maximum rounds of messages between the embedded Raft node and its client in one step. Real steps need far fewer. */
 const MAX_INNER_ROUNDS = 100
 
@@ -71,6 +74,7 @@ export class ReplicatedController implements Machine, ControllerHost {
   /** Whether this replica has ever lost its disk. The runtime keeps reporting a loss at every later start, not just the first. */
   #lostDisk = false
   #nextLossNoticeUs = 0
+  #nextClusterReasonUs = 0
   /** The term in which this replica is the active controller; null while it is a standby. */
   #activeTerm: number | null = null
   /** The newest state written or queued for the Raft log. */
@@ -111,7 +115,7 @@ export class ReplicatedController implements Machine, ControllerHost {
     for (const input of inputs) if (!this.#routeInput(input) && input.kind === 'message') received.push(input)
     this.#runRaft(nowUs, wallMs)
     this.#announceDiskLoss(nowUs)
-    for (const { from, message } of received) this.#handleMessage(from, message)
+    for (const { from, message } of received) this.#handleMessage(from, message, nowUs)
     if (this.#activeTerm !== null) this.#logic.decide()
     this.#startNextOperation()
     this.#runRaft(nowUs, wallMs)
@@ -304,11 +308,24 @@ export class ReplicatedController implements Machine, ControllerHost {
     this.#startNextOperation()
   }
 
-  #handleMessage(from: EndpointId, raw: unknown): void {
+  /** A client's message concerns its own request. A server that gets no answer, such as no new lease, may hold up every request. */
+  #recordNoMajority(sender: EndpointId, nowUs: number): void {
+    if (!isClient(sender) && nowUs < this.#nextClusterReasonUs) return
+    const silent = this.#node.silentVoters
+    const from = this.#helpers.filter((_, i) => silent.includes(nodeAt(i)))
+    if (2 * from.length < this.#helpers.length) return
+    if (!isClient(sender)) this.#nextClusterReasonUs = nowUs + CLUSTER_REASON_INTERVAL_US
+    const about: ReasonSubject = isClient(sender) ? aboutRequest(sender) : { kind: 'cluster' }
+    const rule = `it decides nothing without a majority of ${this.#helpers.join(' ')}`
+    this.#output.events.push(reasonEvent({ about, code: 'no-majority', decision: 'waits', waitsFor: 'votes', from, rule }))
+  }
+
+  #handleMessage(from: EndpointId, raw: unknown, nowUs: number): void {
     if (this.#activeTerm !== null) {
       this.#logic.receive(from, raw)
       return
     }
+    this.#recordNoMajority(from, nowUs)
     // A standby refuses change requests, so that the client tries the next replica.
     const { type, request, attempt } = (raw ?? {}) as Readonly<Record<string, unknown>>
     if (type !== 'change' || typeof request !== 'string' || typeof attempt !== 'number') return
