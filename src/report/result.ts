@@ -116,7 +116,7 @@ export interface ExplanationText {
   readonly entries: readonly ExplanationEntry[]
 }
 
-/** What the requests show about a failed step. */
+/** What the requests show about a failed step or check. */
 export interface FailureCause {
   /** The requests that were not served, by their code, the commonest first. Empty if the step is itself a request. */
   readonly errors: readonly { readonly code: string; readonly count: number }[]
@@ -157,6 +157,10 @@ export type CheckResult = Verdict & {
   readonly excused?: true
   /** For a check that did not pass before a `reset`: the line of that command. */
   readonly resetLine?: number | undefined
+  /** For an `always` rule that did not hold: its line. */
+  readonly line?: number | undefined
+  /** Set if the check failed, rests on requests, latency or health, and one request explains it. */
+  readonly cause?: FailureCause | undefined
 }
 
 export interface NamedVerdict {

@@ -79,11 +79,20 @@ export async function checkCluster(
     divergence: statedDivergenceOf(lab, commandsSinceReset(labRun)),
   }
   await observeLastFault(end)
+  const recoveryNs = lab.run.clock.nowNs()
   const termination = await recover(end)
   const ofData = await checkData(end, termination)
   const ofActions = await checkActions(end)
   const ofService = await checkService(end, termination)
-  return [...(termination === undefined ? [] : [termination]), ...ofData, ...ofActions, ...ofService]
+  const results = [...(termination === undefined ? [] : [termination]), ...ofData, ...ofActions, ...ofService]
+  return Promise.all(results.map((result) => withCause(end, result, recoveryNs)))
+}
+
+async function withCause({ lab, signal }: ClusterEnd, result: CheckResult, recoveryNs: number): Promise<CheckResult> {
+  if (result.passed || result.verdict !== 'invalid' || !lab.session.isTest || signal.aborted) return result
+  const { explainFailedCheck } = await import('../lab/why/failure-cause.ts')
+  const cause = await explainFailedCheck(lab.run, result.name, recoveryNs)
+  return cause === null ? result : { ...result, cause }
 }
 
 /** The recovery would hide what the lab's last fault does to a rule. */

@@ -191,6 +191,7 @@ class SuiteRunner {
     let healthTimeline: readonly HealthSpan[] = []
     this.#incidents.subscribe(lab)
     lab.session.isTest = this.#options.labRun.challenge === undefined
+    lab.always.explainViolation = async (run, rule) => (await import('../lab/why/failure-cause.ts')).explainBrokenRule(run, rule)
     lab.beforeReset = (line) => this.#checkBeforeReset(lab, line)
     try {
       await waitUntilReady(lab, this.#stopping.signal)

@@ -5,9 +5,9 @@
 
 import type { Verdict } from '../../checkers/checker.ts'
 import { coverageOf, type Evidence, NO_EVIDENCE, withObservation } from '../../checkers/evidence.ts'
-import type { Expectation } from '../../language/command-ast.ts'
+import type { Claim, Expectation } from '../../language/command-ast.ts'
 import { leaderLabelsOf } from '../../protocol/leader-labels.ts'
-import type { CheckResult } from '../../report/result.ts'
+import type { CheckResult, FailureCause } from '../../report/result.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { awaitLoadReports } from '../checks/mode-checks.ts'
 import { abortableDelay, type CommandScope } from '../context/command-context.ts'
@@ -35,6 +35,19 @@ export interface AlwaysResult {
   readonly evidence: Evidence
   /** The run in which the rule was violated; null if it held. */
   readonly brokenIn: Run | null
+  /** For a rule that did not hold: its line in the lab file. */
+  readonly line?: number | undefined
+  /** What `explainViolation` has found. */
+  readonly cause?: FailureCause | undefined
+}
+
+export interface BrokenRule {
+  readonly claim: Claim
+  /** Where the rule's counts begin. */
+  readonly baseline: CountBaseline
+  /** When the claim ceased to hold, and when the rule was judged. They differ in a rule with `within`. */
+  readonly sinceNs: number
+  readonly judgedNs: number
 }
 
 interface ArmedRule {
@@ -57,10 +70,13 @@ interface ArmedRule {
   /** The requests with which the rule might not have held. */
   omitted: OmittedRequests | undefined
   judgement: AlwaysResult | null
+  /** The violation, as long as no request explains it. */
+  unexplained: BrokenRule | null
 }
 
-export function alwaysResultToCheck({ text, verdict, why, evidence }: AlwaysResult): CheckResult {
-  return { name: `always ${text}`, verdict, why, evidence, witness: [], operations: 0, open: 0, passed: verdict === 'valid' }
+export function alwaysResultToCheck({ text, verdict, why, evidence, line, cause }: AlwaysResult): CheckResult {
+  const passed = verdict === 'valid'
+  return { name: `always ${text}`, verdict, why, evidence, witness: [], operations: 0, open: 0, passed, line, cause }
 }
 
 interface Patience {
@@ -70,6 +86,8 @@ interface Patience {
 }
 
 export class AlwaysMonitor {
+  /** Set by a test. The prompt has `why` instead. */
+  explainViolation: ((run: Run, rule: BrokenRule) => Promise<FailureCause | null>) | null = null
   readonly #scope: () => CommandScope
   readonly #timer: NodeJS.Timeout
   #rules: ArmedRule[] = []
@@ -96,6 +114,7 @@ export class AlwaysMonitor {
       evidence: NO_EVIDENCE,
       omitted: undefined,
       judgement: null,
+      unexplained: null,
     }
     rule.evaluate = await this.#createEvaluator(rule)
     // Evaluate once right away: the next command may kill the only node that can answer.
@@ -165,6 +184,7 @@ export class AlwaysMonitor {
     this.#paused = true
     await Promise.all(this.#rules.map(({ queued, polling }) => queued ?? polling))
     try {
+      for (const rule of this.#rules) await this.#explain(rule)
       await reset()
     } finally {
       for (const rule of this.#rules) {
@@ -172,6 +192,7 @@ export class AlwaysMonitor {
         // The new cluster has a new history and network. Elections and faults are counted by the session, and continue.
         rule.baseline = { ...rule.baseline, ns: 0, endedNs: 0, messages: 0 }
         rule.brokenSinceNs = null
+        rule.unexplained = null
         rule.evidence = NO_EVIDENCE
       }
       this.#paused = false
@@ -230,6 +251,7 @@ export class AlwaysMonitor {
   async #finalResult(rule: ArmedRule, patient: boolean): Promise<AlwaysResult> {
     const { run } = this.#scope()
     await this.#pollUntilSettled(rule, { patient })
+    await this.#explain(rule)
     const { judgement, brokenSinceNs, expectation, evidence } = rule
     if (judgement !== null) return judgement
     if (coverageOf(evidence, run.changes.last) === 'none')
@@ -282,13 +304,33 @@ export class AlwaysMonitor {
     if (time?.kind === 'within' && nowNs - rule.brokenSinceNs < time.ms * scope.session.patience * 1e6) return
     const excuse = evaluation.undecided ? null : await excuseOfClaim(scope, rule.expectation, rule.brokenSinceNs)
     const excused = { holds: false, undecided: true, actual: `${evaluation.actual}; ${excuse}` }
-    this.#recordFailure(rule, excuse === null ? evaluation : excused, scope.run)
+    const sinceNs = rule.brokenSinceNs ?? nowNs
+    const { verdict } = this.#recordFailure(rule, excuse === null ? evaluation : excused, scope.run)
+    if (verdict !== 'invalid') return
+    rule.unexplained = { claim: rule.expectation.claim, baseline: rule.baseline, sinceNs, judgedNs: nowNs }
+    await this.#explain(rule)
+  }
+
+  /** Called at the violation, while the lab still has its messages, and again at the cluster's end if no request had failed by then. */
+  async #explain(rule: ArmedRule): Promise<void> {
+    const { run, signal } = this.#scope()
+    const { unexplained, judgement } = rule
+    if (unexplained === null || judgement === null || this.explainViolation === null || signal.aborted) return
+    const cause = await this.explainViolation(run, unexplained).catch((error: unknown) => {
+      // A lab that is closing can no longer read its trace.
+      if (signal.aborted) return null
+      throw error
+    })
+    if (cause === null) return
+    rule.unexplained = null
+    rule.judgement = { ...judgement, cause }
   }
 
   /** Records the rule as violated or unknown. The result is final. */
   #recordFailure(rule: ArmedRule, { undecided, actual }: ClaimEvaluation, run: Run): AlwaysResult {
     const { text } = rule.expectation
-    rule.judgement = { text, verdict: undecided ? 'unknown' : 'invalid', why: actual, evidence: rule.evidence, brokenIn: run }
+    const { evidence, line } = rule
+    rule.judgement = { text, verdict: undecided ? 'unknown' : 'invalid', why: actual, evidence, brokenIn: run, line }
     run.events.emit('always', `${undecided ? 'UNKNOWN' : 'BROKEN'} always ${text}: ${actual}`, { failed: true, undecided, rule: text })
     return rule.judgement
   }

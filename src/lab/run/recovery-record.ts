@@ -1,6 +1,8 @@
 /** What a run remembers for the check `recovers`. */
+
 import type { Verdict } from '../../checkers/checker.ts'
 import type { Settings } from '../../protocol/mode.ts'
+import type { LoggedRequest } from './clients/request-log.ts'
 
 export class RecoveryRecord {
   /** For each probed operation, how many nodes served it at the same time before the first fault. Null until the lab has asked them. */
@@ -13,6 +15,8 @@ export class RecoveryRecord {
   readonly earlierSettings: { readonly settings: Settings; readonly untilNs: number }[] = []
   /** Set if the final `recover` has failed. The check `termination` reports that, so nothing waits for single requests. */
   isUnhealthy = false
+  /** The last try of a request that was not served again. */
+  failedProbe: LoggedRequest | null = null
   /** The verdict of a wait that has run out. It stands, so that no later check waits again. */
   failure: Verdict | null = null
 }

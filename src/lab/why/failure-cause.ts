@@ -1,9 +1,12 @@
-/** Explains a step of a lab that has failed: it counts the errors of the requests that the step is about, and explains one of them. */
+/** Explains a step, a rule or a final check that has failed: it counts the errors of the requests concerned, and explains one of them. */
+import { availableChecker, RESPONSE_DEADLINE_NS } from '../../checkers/availability.ts'
 import { isSyntheticAt } from '../../history/earlier-run-writes.ts'
 import type { Claim, Fact, ParsedCommand } from '../../language/command-ast.ts'
 import { isClientCommand } from '../../language/command-classification.ts'
 import type { FailureCause } from '../../report/result.ts'
 import { type LatencyName, percentile } from '../../util/percentile.ts'
+import { RECOVERS_CHECK } from '../checks/recovery/recovers-check.ts'
+import type { BrokenRule } from '../expect/always-monitor.ts'
 import { accessOf, isSelected, placeRequest } from '../expect/figures/request-figures.ts'
 import { isServedAt, scanOpenOperations } from '../run/history-queries.ts'
 import type { Run } from '../run/run.ts'
@@ -28,16 +31,20 @@ export interface FailedStep {
   readonly markNs: number
 }
 
-/** The requests that a step is about. */
+/** The requests that a claim is about. */
 interface Scope {
   readonly sinceNs: number
   /** For a claim about the present: the earliest end of a request that counts. */
-  readonly endedNs?: number
+  readonly endedNs?: number | undefined
   readonly client?: string | null
   /** Takes the position of a request's last event in the history. */
   readonly includes?: (at: number, beginNs: number) => boolean
   readonly latency?: LatencyName
+  /** If no request has failed, the slowest is explained, provided that it took longer than this. */
+  readonly deadlineNs?: number
 }
+
+const SCOPE_OF_AVAILABLE: Scope = { sinceNs: 0, deadlineNs: RESPONSE_DEADLINE_NS }
 
 interface Scanned {
   readonly at: number
@@ -50,13 +57,36 @@ interface Scanned {
 /** Resolves to null if the step is not about requests, or if they show nothing amiss. */
 export async function explainFailedStep(run: Run, step: FailedStep): Promise<FailureCause | null> {
   if (isClientCommand(step.command)) return explainOwnRequest(run, step)
-  const scope = scopeOfStep(run, step)
+  return explainScope(run, scopeOfStep(run, step))
+}
+
+/** A fault breaks a rule on health before any request has failed, so the requests that begin just after the judgement count too. */
+export async function explainBrokenRule(run: Run, { claim, baseline, sinceNs, judgedNs }: BrokenRule): Promise<FailureCause | null> {
+  const scope = scopeOfClaim(run, claim, baseline.ns, sinceNs)
+  if (scope === null) return null
+  const { includes = () => true, endedNs = baseline.endedNs } = scope
+  return explainScope(run, { ...scope, endedNs, includes: (at, beginNs) => beginNs <= judgedNs + AFTEREFFECT_NS && includes(at, beginNs) })
+}
+
+/** `recoveryNs` is when the final checks began to undo the faults. A check of consistency has its own proof, and gets null. */
+export async function explainFailedCheck(run: Run, name: string, recoveryNs: number): Promise<FailureCause | null> {
+  if (name === availableChecker.name) return explainScope(run, SCOPE_OF_AVAILABLE)
+  if (name === 'termination') return explainScope(run, { sinceNs: recoveryNs })
+  const { failedProbe } = run.recovery
+  // The verdict has the error of the probe already, and only messages can add to that.
+  if (name !== RECOVERS_CHECK || failedProbe === null || run.network.pastTrace === undefined) return null
+  const record = recordOfRun(run)
+  const [request] = requestsOfUser(run.mode, [failedProbe], record.nowNs)
+  return request === undefined ? null : { errors: [], requests: 1, choice: 'own', ...(await explain(run, record, request)) }
+}
+
+async function explainScope(run: Run, scope: Scope | null): Promise<FailureCause | null> {
   if (scope === null) return null
   const record = recordOfRun(run)
   const requests = scanRequests(run, scope, record.nowNs)
   const byError = [...Map.groupBy(requests, ({ error }) => error)].flatMap(([code, alike]) => (code === null ? [] : [{ code, alike }]))
   byError.sort((a, b) => b.alike.length - a.alike.length)
-  const slow = scope.latency === undefined ? undefined : requestAtRank(requests, LATENCY_RANKS[scope.latency])
+  const slow = chooseSlowRequest(requests, scope)
   const commonest = byError[0]?.alike ?? []
   // The first and the last errors of an outage are at its edges, where the fault begins or ends.
   const chosen = slow ?? commonest[Math.floor(commonest.length / 2)]
@@ -91,17 +121,17 @@ async function explain(run: Run, record: RunRecord, request: ChosenRequest): Pro
 }
 
 function scopeOfStep(run: Run, { command, startNs, markNs }: FailedStep): Scope | null {
-  const present: Scope = { sinceNs: 0, endedNs: startNs - AFTEREFFECT_NS }
   if (command.name === 'recover') return { sinceNs: startNs }
   if (command.name === 'load') return { sinceNs: run.requests.loadBeginNs }
-  if (command.name !== 'expect') return null
-  const { claim } = command.expectation
-  if (claim.kind === 'comparison') return scopeOfFact(run, claim.fact, markNs)
-  return isAboutService(claim) ? present : null
+  return command.name === 'expect' ? scopeOfClaim(run, command.expectation.claim, markNs, startNs) : null
 }
 
-function isAboutService({ statement }: Extract<Claim, { kind: 'statement' }>): boolean {
-  return statement.kind === 'health' || statement.kind === 'recovered'
+/** `presentNs` is the time that a claim on health is about. */
+function scopeOfClaim(run: Run, claim: Claim, markNs: number, presentNs: number): Scope | null {
+  if (claim.kind === 'comparison') return scopeOfFact(run, claim.fact, markNs)
+  const { statement } = claim
+  if (statement.kind === 'verdict') return statement.checker === availableChecker.name ? SCOPE_OF_AVAILABLE : null
+  return statement.kind === 'health' || statement.kind === 'recovered' ? { sinceNs: 0, endedNs: presentNs - AFTEREFFECT_NS } : null
 }
 
 function scopeOfFact(run: Run, fact: Fact, sinceNs: number): Scope | null {
@@ -145,6 +175,13 @@ function scanRequests(run: Run, { sinceNs, endedNs = 0, client = null, includes 
     if (nowNs - beginNs > OVERDUE_NS && includes(at, beginNs)) requests.push({ at, beginNs, tookNs: nowNs - beginNs, error: 'pending' })
   }
   return requests
+}
+
+function chooseSlowRequest(requests: readonly Scanned[], { latency, deadlineNs }: Scope): Scanned | undefined {
+  if (latency !== undefined) return requestAtRank(requests, LATENCY_RANKS[latency])
+  if (deadlineNs === undefined || requests.some(({ error }) => error !== null)) return undefined
+  const slowest = requestAtRank(requests, 1)
+  return slowest !== undefined && slowest.tookNs > deadlineNs ? slowest : undefined
 }
 
 function requestAtRank(requests: readonly Scanned[], rank: number): Scanned | undefined {

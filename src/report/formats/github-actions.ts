@@ -82,7 +82,7 @@ function annotationsOfSuite(suite: SuiteResult): readonly Annotation[] {
   const cut = describeEarlyEnd(suite)
   return [
     ...blocks.map((one) => annotation(one.heading, failureSummary(one), failureLocation(one))),
-    ...checks.map((check) => annotation(`${check.name} is ${check.verdict}`, check.why)),
+    ...checks.map((check) => annotation(`${check.name} is ${check.verdict}`, check.why, { file: suite.file, line: check.line ?? 1 })),
     ...unexplainedIncidents(suite).map((one) => annotation(incidentTitle(one), incidentLine(one))),
     ...(cut === null ? [] : [annotation(cut.title, cut.why, { file: suite.file, line: cut.line })]),
   ]

@@ -15,6 +15,7 @@ import { tablesOf } from '../run-tables.ts'
 import { selectionWarningsOf } from '../run-warnings.ts'
 import type { LabNote, LabWarning } from '../warning.ts'
 import { adviceLines } from './diagnosis-phrases.ts'
+import { causeLines } from './explanation-text.ts'
 import {
   describeEarlyEnd,
   dilationLine,
@@ -181,7 +182,9 @@ function allCases(suite: SuiteResult): readonly TestCase[] {
   }
   const checks = suite.checks.map((check) => {
     const witness = check.witness.map((event) => JSON.stringify(event))
-    const item = ofSuite(`check ${check.name}`, statusOfCheck(check), statusOfCheck(check), check.why, witness)
+    const details = [...(check.cause === undefined ? [] : causeLines(check.cause)), ...witness]
+    const status = statusOfCheck(check)
+    const item = { ...ofSuite(`check ${check.name}`, status, status, check.why, details), line: check.line ?? 1 }
     const notRuledOut = caveatOf(check)
     return notRuledOut === undefined ? item : { ...item, output: caveatLine({ name: check.name, notRuledOut }) }
   })

@@ -16,6 +16,7 @@ import { warningsOfRun } from '../run-warnings.ts'
 import { shortLabLines } from '../short-lab-coverage.ts'
 import { significantStalls } from '../stalls.ts'
 import { adviceLines } from './diagnosis-phrases.ts'
+import { causeLines } from './explanation-text.ts'
 import {
   commandAtEarlyEnd,
   dilationLine,
@@ -130,8 +131,10 @@ function suiteEnd(suite: SuiteResult): readonly string[] {
   }
   for (const check of suite.checks) {
     if (statusOfCheck(check) === 'passed') continue
-    lines.push('', `  ${suite.file}  check ${check.name}: ${check.verdict}`, `    why       ${check.why}`)
+    const place = check.line === undefined ? suite.file : `${suite.file}:${check.line}`
+    lines.push('', `  ${place}  check ${check.name}: ${check.verdict}`, `    why       ${check.why}`)
     if (check.responsible !== undefined) lines.push(`    cause     ${check.responsible.name}. ${check.responsible.effect}`)
+    if (check.cause !== undefined) lines.push(...causeLines(check.cause).map((line) => `    ${line}`))
     lines.push(...proofLines(check, suite).map((line) => `  ${line}`), `    again     ${reproduce}`)
   }
   const incidents = unexplainedIncidents(suite).map(incidentLine)

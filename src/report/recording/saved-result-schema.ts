@@ -132,6 +132,8 @@ const check = fields<CheckResult>({
   passed: boolean,
   excused: optional(boolean),
   resetLine: optional(number),
+  line: optional(number),
+  cause: optional(cause),
 })
 
 const allowance = fields<Allowance>({ cause: oneOf('warm-up', 'usual', 'slow-link'), fromNs: number, toNs: number, ns: number })

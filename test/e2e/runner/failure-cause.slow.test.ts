@@ -3,6 +3,9 @@ import { expect, it } from 'vitest'
 import { causeLines } from '../../../src/report/formats/explanation-text.ts'
 import { toJunit } from '../../../src/report/formats/junit.ts'
 import { failureLines } from '../../../src/report/formats/reporter-phrases.ts'
+import { progressLines } from '../../../src/report/formats/terminal.ts'
+import { verdictsSection } from '../../../src/report/page/sections/verdicts.ts'
+import { collectVerdicts } from '../../../src/report/recording/check-verdicts.ts'
 import { readSavedResult } from '../../../src/report/recording/result-reader.ts'
 import { sharedResult } from '../../../src/report/sharing/shared-result.ts'
 import { quotation } from '../../../src/util/quotation.ts'
@@ -17,7 +20,7 @@ const lab = (front: string, steps: string) =>
       '---',
       ...front.split('; '),
       'nodes: 3',
-      'checks: none',
+      ...(front.includes('checks:') ? [] : ['checks: none']),
       '---',
       '```lab',
       ...steps.split('; ').map((step) => `> ${step}`),
@@ -65,6 +68,36 @@ for (const [front, steps, choice, fault] of [
     if (choice !== undefined) expect(failureLines(suite.cases[0], suite).length).toBeLessThanOrEqual(16)
     expect([status, cause?.choice]).toEqual(['failed', choice])
     if (fault !== undefined) expect(cause.explanation.entries.find(({ label }) => label === 'faults').text).toContain(fault)
+  })
+}
+
+const broken = lab('mode: dynamo; w: 3', `always unserved-ops = 0; ${OUTAGE}; reset`)
+it('explains a broken rule with its line, in the terminal, JUnit and the report, even after a reset', async () => {
+  const suite = await broken()
+  const [{ cause, line }] = suite.checks
+  expect([line, cause.choice, cause.errors[0].code]).toEqual([8, 'typical', 'no-quorum'])
+  const lines = causeLines(cause)
+  expect(progressLines({ type: 'suite-end', result: suite }, 1).join('\n')).toContain(lines.map((text) => `    ${text}`).join('\n'))
+  expect(JSON.stringify(parseXml(toJunit(run(suite))))).toContain(JSON.stringify(lines.join('\n')).slice(1, -1))
+  const judgements = collectVerdicts({ checks: [], live: { invariants: [], verdicts: [] } }, readSavedResult(suite.folder), 10)
+  expect(JSON.stringify(verdictsSection({ judgements, result: null, story: { checksLeft: 0 } }))).toContain(lines[0])
+})
+
+for (const [front, steps, name, choice] of [
+  ['mode: dynamo; w: 3', `always healthy; ${OUTAGE}`, 'always healthy', 'typical'],
+  [
+    'mode: raft',
+    'put a 1; mark; always latency(p50) < 20ms; disk followers slow=80ms; put a 2; put a 3',
+    'always latency(p50) < 20ms',
+    'slow',
+  ],
+  ['mode: dynamo; w: 3', `always faults = 0; ${OUTAGE}`, 'always faults = 0', undefined],
+  ['mode: dynamo; w: 3; checks: available', OUTAGE, 'available', 'typical'],
+]) {
+  const result = lab(front, steps)
+  it(`explains ${choice ?? 'no'} request for the check "${name}"`, async () => {
+    const { passed, cause } = (await result()).checks.find((check) => check.name === name)
+    expect([passed, cause?.choice]).toEqual([false, choice])
   })
 }
 

@@ -8,6 +8,7 @@ import type { EndpointId } from '../../../protocol/machine.ts'
 import type { Mode } from '../../../protocol/mode.ts'
 import { hasRecoveryTimeSetting } from '../../../protocol/recovery-time.ts'
 import { failureKindOf, READ_TIMEOUT_MS, type ReadFailure, type ReadTarget } from '../../run/checking/final-read-rounds.ts'
+import type { LoggedRequest } from '../../run/clients/request-log.ts'
 import type { Run } from '../../run/run.ts'
 
 export type Probe = Pick<OperationRequest, 'f' | 'key' | 'value' | 'about' | 'options'>
@@ -60,6 +61,8 @@ export interface ProbeAnswer {
   readonly target: ReadTarget
   readonly kind: 'served' | ReadFailure['kind']
   readonly why: string
+  /** The request and its result, from which a failed check is explained. */
+  readonly logged: LoggedRequest
 }
 
 /** An error that is the answer of a working system, such as a conflict, counts as served. */
@@ -77,7 +80,8 @@ export async function sendProbe(
   const result = await (await run.client(client)).invoke(request, { recorded: false, until: run.ending })
   const { outcome, code = 'timeout', why = code, startNs, endNs } = result
   const isServed = outcome === 'ok' || isDataError(code) || run.mode.data?.answerCodes?.includes(code) === true
-  return { target, kind: isServed ? 'served' : failureKindOf(result, (endNs - startNs) / 1e6, timeoutMs), why }
+  const kind = isServed ? 'served' : failureKindOf(result, (endNs - startNs) / 1e6, timeoutMs)
+  return { target, kind, why, logged: { client, request, givenNs: startNs, result } }
 }
 
 /** A node that sends the client elsewhere does its job too, as long as some node serves the request. */

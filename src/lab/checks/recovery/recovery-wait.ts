@@ -61,8 +61,10 @@ class RecoveryWait {
       if (this.#suffices(answers, demand)) return true
       if (countWorking(answers) === 0 && this.#excused.size > 0) return false
       const subject = subjectOf(demand)
-      if (isLastTry) run.recovery.failure ??= this.#notRecovered(demand, answers)
-      else if (!this.#isAnnounced) run.events.emit('note', `the check waits for ${subject} to be served`, { waitsFor: subject })
+      if (isLastTry) {
+        run.recovery.failure ??= this.#notRecovered(demand, answers)
+        run.recovery.failedProbe ??= answers.find(hasFailed)?.logged ?? null
+      } else if (!this.#isAnnounced) run.events.emit('note', `the check waits for ${subject} to be served`, { waitsFor: subject })
       this.#isAnnounced = true
       await run.clock.delay(PAUSE_MS, run.ending)
     }

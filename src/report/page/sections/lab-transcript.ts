@@ -46,7 +46,7 @@ function drawFence(fence: FenceText, cases: readonly ShownCase[], failures: read
   const failure = failures.find(({ line }) => line === fence.line)
   return html`<div class="block block-${result.status}"><p class="block-head"${failure === undefined ? null : html` data-watch-ns="${failure.atNs}"`}>${statusBadge(badgeToneOf(result.status), result.status)} <span class="when">${result.status === 'skipped' ? '' : formatReportDuration(result.ms)}</span></p>
 ${result.why === null ? EMPTY_HTML : html`<p class="why">${result.why}</p>`}
-${renderSteps(fence, result)}${renderCause(result)}</div>`
+${renderSteps(fence, result)}${renderCause(result.cause)}</div>`
 }
 
 /** Renders the commands that ran, each below its comments, and then the lines that the block did not reach. */
@@ -68,7 +68,7 @@ function renderSteps({ body, line }: FenceText, { commands }: ShownCase): Html {
   return html`${ran}${notRun.length === 0 ? EMPTY_HTML : renderNotRun(notRun)}${commentsOf(undefined).map(renderComment)}`
 }
 
-function renderCause({ cause }: ShownCase): Html {
+export function renderCause(cause: ShownCase['cause']): Html {
   if (cause === undefined) return EMPTY_HTML
   return html`<pre class="answer">${truncateText(causeLines(cause).join('\n'), MAX_ANSWER_CHARS)}</pre>`
 }

@@ -8,6 +8,7 @@ import { describeExercised } from '../../formats/scope-phrases.ts'
 import type { ReportData, ReportedCheck, SavedResult } from '../../recording/model.ts'
 import { EMPTY_HTML, type Html, html, slug } from '../html.ts'
 import { type BadgeTone, badgeToneOf, statusBadge } from '../status-badge.ts'
+import { renderCause } from './lab-transcript.ts'
 import { hasProof } from './violations.ts'
 
 /** Returns one word for the run's outcome, or null if it has no result because it was still running or was killed. */
@@ -28,7 +29,13 @@ ${result === null ? EMPTY_HTML : resultSummary(result)}
 function checkTable(judgements: readonly ReportedCheck[]): Html {
   return html`<table class="checks"><thead><tr><th scope="col">check</th><th scope="col">verdict</th><th scope="col">why</th><th scope="col" class="number">operations</th></tr></thead>
 <tbody>${judgements.map(checkRow)}</tbody></table>
-${judgements.filter(({ rows }) => (rows ?? []).length > 0).map(measurementTable)}`
+${judgements.map(causeOfCheck)}${judgements.filter(({ rows }) => (rows ?? []).length > 0).map(measurementTable)}`
+}
+
+function causeOfCheck({ name, line, cause }: ReportedCheck): Html {
+  if (cause === undefined) return EMPTY_HTML
+  return html`<h3>Why <code>${name}</code> failed${line === undefined ? '' : ` (line ${line})`}</h3>
+${renderCause(cause)}`
 }
 
 function checkRow(check: ReportedCheck): Html {

@@ -30,6 +30,7 @@ test.for([
   expect((await result()).checks.filter(({ passed }) => !passed)).toMatchObject([
     { name: 'recovers', verdict: 'invalid', kind: 'node', why: expect.stringMatching(/^n2 did not recover.*recovers\.withinMs/) },
   ])
+  expect((await result()).checks.find(({ passed }) => !passed).cause.choice).toBe('own')
 })
 
 test.for([
