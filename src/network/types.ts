@@ -79,7 +79,7 @@ export interface TraceRecord {
   readonly from: EndpointId
   readonly to: EndpointId
   readonly bytes: number
-  /** What became of the datagram: `passed`, or the reason why it was dropped. */
+  /** What became of the datagram: `passed`, or the reason why it was dropped. In a `PastTrace`, it may still be `held`. */
   readonly fate: string
   /** The datagram's first bytes, or the whole datagram if it is short. */
   readonly head: Uint8Array
@@ -98,7 +98,7 @@ export interface TimeSpan {
 
 export interface PastTrace {
   readonly records: readonly TraceRecord[]
-  /** Whether the records are all datagrams of the span that have been delivered or dropped. */
+  /** Whether the records are all datagrams of the span that have been delivered or dropped, or are held. */
   readonly isComplete: boolean
 }
 

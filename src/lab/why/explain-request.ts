@@ -46,9 +46,11 @@ export async function explainRequest(record: RunRecord, request: ChosenRequest):
   // A damaged datagram has no readable contents, so the search for the request's messages cannot find it.
   const unrelated = wasPassedOn ? all.filter(({ fate }) => fate === 'corrupt') : all
   const hindered = isTroubled ? hinderedMeanwhile(request, messages, unrelated, faults) : []
-  const shares = hasTimes ? divideTime(request, messages) : []
+  const ids = new Set(messages.filter(({ from }) => from === client).flatMap(idsOf))
+  const recorded = reasonsOfRequest(record.reasons, request, ids)
+  const shares = hasTimes ? divideTime(request, messages, recorded) : []
   const progress = classifyRequest(request, messages, recording, isInFlight)
-  const reasons = relevantReasons(record, request, messages, shares)
+  const reasons = relevantReasons(recorded, request, shares)
   const quotes = chooseQuotes(reasons, {
     reached: attemptsOf(client, messages).flatMap(({ to, fate }) => (fate === 'passed' ? [to] : [])),
     faulty: faults.flatMap(({ fault }) => ('node' in fault ? [fault.node] : [])),
@@ -70,17 +72,11 @@ export async function explainRequest(record: RunRecord, request: ChosenRequest):
 }
 
 /** If a request was served and spent its time on the links, the waits and refusals of the processes explain nothing. */
-function relevantReasons(
-  { reasons }: RunRecord,
-  request: ChosenRequest,
-  messages: readonly RequestMessage[],
-  shares: readonly TimeShare[],
-): TimedReason[] {
-  const { client, beginNs, endNs, isServed } = request
-  const ids = new Set(messages.filter(({ from }) => from === client).flatMap(idsOf))
+function relevantReasons(reasons: readonly TimedReason[], request: ChosenRequest, shares: readonly TimeShare[]): TimedReason[] {
+  const { beginNs, endNs, isServed } = request
   const onLinksNs = shares.reduce((sum, { kind, ns }) => (kind === 'network' || kind === 'distance' ? sum + ns : sum), 0)
   const hasWaited = !isServed || endNs - beginNs - onLinksNs > NOTICEABLE_NS
-  return reasonsOfRequest(reasons, request, ids).filter(({ reason }) => hasWaited || reason.decision === 'goes-on')
+  return reasons.filter(({ reason }) => hasWaited || reason.decision === 'goes-on')
 }
 
 /** Returns the nodes that a fault had cut off from the client, in either direction. */

@@ -25,7 +25,7 @@ const GAP_TEXTS: Readonly<Record<RecordGap, string>> = {
   'no-messages': 'the lab keeps no messages in this mode, so it shows only the faults and events',
   discarded: 'messages of that time are missing: the lab keeps only the newest, and fewer under a heavy load',
   'no-bodies': 'the contents of some messages were not recorded, so rows may be missing',
-  'in-flight': 'a message that a link still holds or delays is not recorded yet',
+  'in-flight': 'a message that a link still delays is not recorded yet',
 }
 /** For the drops that no fault of the link explains. */
 const DROP_TEXTS: Readonly<Record<string, string>> = { 'queue-full': 'a queue was full', 'send-error': 'the relay could not send it' }
@@ -132,7 +132,7 @@ function fateText({ kind, causes: faults, distance, to, fate, transitNs }: Messa
   if (kind === 'down') return `lost: ${receivers} down`
   const took = `took ${formatSpan(transitNs)}`
   const late = transitNs < SLOW_TRANSIT_NS ? 'too late' : `too late, ${formatSpan(transitNs)}`
-  const what = { arrived: took, lost: 'lost', delayed: took, late }[kind]
+  const what = { arrived: took, lost: 'lost', held: 'not delivered yet', delayed: took, late }[kind]
   const ofDistance = distance === undefined ? [] : [{ text: `distance ${distance.between.join('-')}`, name: 'distance' }]
   const causes = [...ofDistance, ...faults]
   if (causes.length === 0) return kind === 'lost' ? `lost: ${DROP_TEXTS[fate] ?? fate}` : what

@@ -32,7 +32,7 @@ export interface RunRecord {
 
 /**
  * What the record lacks. `no-messages`: the mode has none. `discarded`: some of that time are gone. `no-bodies`: some have only their type.
- * `in-flight`: a link may still hold some.
+ * `in-flight`: a link may still delay some.
  */
 export type RecordGap = 'no-messages' | 'discarded' | 'no-bodies' | 'in-flight'
 
@@ -61,7 +61,7 @@ export function longestDistanceMs({ zones }: Pick<RunRecord, 'zones'>): number {
   return zones === null ? 0 : longestRoundTripMs(zones.layout) / 2
 }
 
-/** Whether a fault or a distance may still keep a message of these senders on its link. A message is recorded only when it leaves the link. */
+/** Whether a fault or a distance may still keep a message of these senders on its link. A delayed message is recorded only when it leaves the link. */
 export function mayBeInFlight(
   { nowNs, isSlowMotion, endpoints, zones, faultsBetween }: RunRecord,
   span: TimeSpan,
@@ -72,7 +72,7 @@ export function mayBeInFlight(
   if (distanceMs > 0 && span.toNs + distanceMs * 1e6 > nowNs) return true
   return faultsBetween(span.fromNs, span.toNs).some(({ fault, toNs }) => {
     if ('node' in fault || !senders.some((from) => endpoints.some((to) => fault.covers(from, to)))) return false
-    if (fault.effects.includes('hold') || fault.effects.includes('rate')) return toNs > nowNs
+    if (fault.effects.includes('rate')) return toNs > nowNs
     return Math.min(toNs, span.toNs) + (fault.delayMs + distanceMs) * 1e6 > nowNs
   })
 }

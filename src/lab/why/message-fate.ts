@@ -20,7 +20,7 @@ const SLOWING_EFFECTS: readonly LinkEffect[] = ['hold', 'delay', 'rate']
 
 export interface Fate {
   /** `late`: it arrived after the request or the election had ended. `down` and `asleep` are states of its receiver. */
-  readonly kind: 'arrived' | 'delayed' | 'late' | 'asleep' | 'down' | 'lost'
+  readonly kind: 'arrived' | 'delayed' | 'late' | 'asleep' | 'down' | 'lost' | 'held'
   /** The faults of its link that have this effect: the command, and a short name such as `link delay`. */
   readonly causes: readonly { readonly text: string; readonly name: string }[]
   /** The distance that it has crossed, if it was not lost. */
@@ -36,6 +36,7 @@ export function fateOf({ from, to, fate, time, left, distance }: RecordedMessage
       return [{ text: fault.text, name: fault.name === 'link' ? `link ${effect}` : fault.name }]
     })
   if (fate === 'unmapped') return { kind: 'down', causes: [] }
+  if (fate === 'held') return { kind: 'held', causes: causesAmong(['hold'], Number.POSITIVE_INFINITY) }
   if (fate !== 'passed') {
     const effects = EFFECTS_BY_DROP[fate] ?? []
     const causes = causesAmong(effects, time)

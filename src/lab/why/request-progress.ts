@@ -28,7 +28,7 @@ export interface Unfinished {
   readonly lastReply: RequestMessage | undefined
 }
 
-/** `isInFlight` tells whether a link of the client may still hold a message, which is recorded only when it leaves. */
+/** `isInFlight` tells whether a link of the client may still delay a message, which is recorded only when it leaves. */
 export function classifyRequest(
   request: ChosenRequest,
   messages: readonly RequestMessage[],

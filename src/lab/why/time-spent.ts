@@ -1,6 +1,8 @@
 /** Divides a request's time among the links and the processes, along the chain of its messages that led to its end. */
+import type { TimeSpan } from '../../network/types.ts'
 import { isClient } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
+import type { TimedReason } from '../../protocol/recorded-reason.ts'
 import type { FaultPeriod } from '../run/fault-periods.ts'
 import { faultsOfNode } from './message-fate.ts'
 import type { ChosenRequest } from './request-choice.ts'
@@ -14,8 +16,9 @@ const MIN_SHARE = 0.1
 
 export interface TimeShare {
   /**
-   * `distance`: between zones. `network`: on links otherwise. `node`: between a message to a node and its next. `answer`: the client waited
-   * for one. `retry`: it had got one, such as a refusal or a notice to wait, and asked again later. `pause`: any other time in the client.
+   * `distance`: between zones. `network`: on links otherwise. `node`: between a message to a node and its next, or while it said that it waits.
+   * `answer`: the client waited
+   * for one. `retry`: it had got one, such as a refusal, and asked again later. `pause`: any other time in the client.
    */
   readonly kind: 'distance' | 'network' | 'node' | 'answer' | 'retry' | 'pause'
   /** The node, or those whose answer the client waited for. */
@@ -26,9 +29,13 @@ export interface TimeShare {
 }
 
 /** Returns shares that add up to the request's duration, the largest first. */
-export function divideTime({ client, beginNs, endNs }: ChosenRequest, all: readonly RequestMessage[]): TimeShare[] {
+export function divideTime(
+  { client, beginNs, endNs }: ChosenRequest,
+  all: readonly RequestMessage[],
+  reasons: readonly TimedReason[] = [],
+): TimeShare[] {
   const messages = all.filter(({ isCertain }) => isCertain)
-  const arrivals = firstArrivals(messages).sort((a, b) => a.left - b.left)
+  const arrivals = withoutNotices(firstArrivals(messages), client).sort((a, b) => a.left - b.left)
   const attempts = attemptsOf(client, messages)
   const shares = new Map<string, TimeShare>()
   const add = (kind: TimeShare['kind'], nodes: readonly EndpointId[], ns: number, missed: readonly EndpointId[] = []): void => {
@@ -48,7 +55,10 @@ export function divideTime({ client, beginNs, endNs }: ChosenRequest, all: reado
     const unanswered = unansweredAt(fromNs, client, messages)
     const missedByAll = (nodes: readonly EndpointId[]): EndpointId[] => nodes.flatMap((node) => missedBy(node, toNs, endNs, all))
     const idle = fromNs > beginNs && sentNs < endNs ? 'retry' : 'pause'
-    add(unanswered.length > 0 ? 'answer' : idle, unanswered, sentNs - fromNs, missedByAll(unanswered))
+    const waiter = waiterDuring({ fromNs, toNs: sentNs }, client, messages, reasons)
+    if (unanswered.length > 0) add('answer', unanswered, sentNs - fromNs, missedByAll(unanswered))
+    else if (waiter !== undefined) add('node', [waiter], sentNs - fromNs)
+    else add(idle, [], sentNs - fromNs)
     const asked = sent.map(({ to }) => to)
     add('answer', asked, toNs - sentNs, missedByAll(asked))
   }
@@ -89,6 +99,38 @@ function firstArrivals(messages: readonly RequestMessage[]): RequestMessage[] {
     open.set(`${from} ${to}`, message)
     return true
   })
+}
+
+/** Leaves out a reply that a node repeated unasked, as when it learns of a new leader. The client was not waiting for that node. */
+function withoutNotices(messages: readonly RequestMessage[], client: EndpointId): RequestMessage[] {
+  const last = messages.findLast(({ to }) => to === client)
+  const lastReplies = new Map<EndpointId, string>()
+  return messages.filter((message) => {
+    const { from, to, label } = message
+    if (from === client) lastReplies.delete(to)
+    if (to !== client) return true
+    const isRepeated = lastReplies.get(from) === label
+    lastReplies.set(from, label)
+    return !isRepeated || message === last
+  })
+}
+
+/** Returns a server that is in touch with the client, and has recorded that the request waits there, as for a lock. */
+function waiterDuring(
+  { fromNs, toNs }: TimeSpan,
+  client: EndpointId,
+  messages: readonly RequestMessage[],
+  reasons: readonly TimedReason[],
+): EndpointId | undefined {
+  // A server may record its wait only when the client asks again.
+  const known = reasons.filter(({ time, reason }) => reason.about.kind === 'request' && time <= toNs + NOTICEABLE_NS)
+  const isInTouch = (node: EndpointId): boolean => {
+    const isBetween = ({ from, to }: RequestMessage): boolean => (from === node && to === client) || (from === client && to === node)
+    const last = messages.findLast((message) => isBetween(message) && message.time <= fromNs)
+    return last?.fate === 'passed'
+  }
+  const latest = new Map(known.map(({ node, reason }) => [node, reason]))
+  return [...latest.keys()].find((node) => latest.get(node)?.decision === 'waits' && isInTouch(node))
 }
 
 /** Returns the node that the client asked last, unless its answer has come by that time, and else the nodes that still have the request. */

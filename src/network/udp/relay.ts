@@ -13,7 +13,7 @@ import type { DelaySample } from '../delay-sampler.ts'
 import { DATAGRAMS } from '../link-model.ts'
 import { LinkScheduler, type ScheduledLink } from '../link-scheduler.ts'
 import { PreciseTimer } from '../precise-timer.ts'
-import type { FateCounts, LinkCounters, LinkUpdate, TimeSpan, TouchCounts, TransitReport } from '../types.ts'
+import type { FateCounts, LinkCounters, LinkUpdate, TimeSpan, TouchCounts, TraceRecord, TransitReport } from '../types.ts'
 import { type PackedTrace, TraceRing } from './datagram-trace.ts'
 import { Egress } from './egress.ts'
 import { ProcessSocket, RelayEndpoint, type RelayLink } from './endpoints.ts'
@@ -155,7 +155,19 @@ export class Relay {
   }
 
   pastTrace(span: TimeSpan): ArchivedTraces {
-    return this.#archive.find(span, this.#trace.peek())
+    return { ...this.#archive.find(span, this.#trace.peek()), held: [...this.#heldRecords(span)] }
+  }
+
+  *#heldRecords({ fromNs, toNs }: TimeSpan): Iterable<TraceRecord> {
+    for (const { link } of this.#links.all()) {
+      for (const { arrivedMs, bytes, damaged } of link.held) {
+        const time = Math.round(arrivedMs * 1e6)
+        if (time < fromNs || time > toNs) continue
+        // The bytes are copied, since a view would take its whole packet to the other thread.
+        const record = { time, from: link.from, to: link.to, bytes: bytes.length, fate: 'held', head: Uint8Array.from(bytes) }
+        yield damaged ? { ...record, damaged } : record
+      }
+    }
   }
 
   #getEndpoint(id: EndpointId): RelayEndpoint {

@@ -1,5 +1,5 @@
 /** Keeps the newest parts of the relay's trace as they were taken, undecoded, so that a past request can be explained without sampling. */
-import type { PastTrace, TimeSpan } from '../types.ts'
+import type { PastTrace, TimeSpan, TraceRecord } from '../types.ts'
 import { type PackedTrace, spanOfTrace, unpackTrace } from './datagram-trace.ts'
 
 /** About a minute of the default load on five nodes, or ten minutes without a load. */
@@ -8,6 +8,8 @@ export const MAX_ARCHIVE_BYTES = 24_000_000
 export interface ArchivedTraces {
   readonly traces: readonly PackedTrace[]
   readonly isComplete: boolean
+  /** The datagrams of the span that a link still holds. They enter the trace only when they leave it. */
+  readonly held?: readonly TraceRecord[]
 }
 
 interface Part {
@@ -53,8 +55,9 @@ export class TraceArchive {
 }
 
 /** Returns the records that were sent in the span, in the order of their sending. */
-export function unpackSpan({ traces, isComplete }: ArchivedTraces, { fromNs, toNs }: TimeSpan): PastTrace {
-  const records = traces.flatMap((trace) => unpackTrace(trace).records.filter(({ time }) => fromNs <= time && time <= toNs))
+export function unpackSpan({ traces, isComplete, held = [] }: ArchivedTraces, { fromNs, toNs }: TimeSpan): PastTrace {
+  const isInSpan = ({ time }: TraceRecord): boolean => fromNs <= time && time <= toNs
+  const records = [...traces.flatMap((trace) => unpackTrace(trace).records.filter(isInSpan)), ...held]
   return { records: records.sort((a, b) => a.time - b.time), isComplete }
 }
 

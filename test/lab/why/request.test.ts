@@ -137,6 +137,21 @@ describe('the time of a request', () => {
     const again = sent(590, 'c0>n1', { type: 'put', key: 'a', value: 'x', id: 'q2' })
     expect(shares([request, sent(101, 'n1>c0', { type: 'wait', re: 'q2' }), again, reply(600)])[0]).toEqual(['retry', 489])
   })
+
+  it('goes to the server that has recorded a wait, and not to one that has refused', () => {
+    const again = sent(590, 'c0>n1', { type: 'put', key: 'a', value: 'x', id: 'q2' })
+    const messages = messagesOfRequest(put, [request, sent(101, 'n1>c0', { type: 'wait', re: 'q2' }), again, reply(600)])
+    const sharesIf = (decision) =>
+      divideTime(put, messages, [{ time: 101 * MS, node: 'n1', reason: { about: { kind: 'request', client: 'c0' }, code: 'x', decision } }])
+    expect(sharesIf('waits')).toMatchObject([{ kind: 'node', nodes: ['n1'], ns: 500 * MS }])
+    expect(sharesIf('refuses')[0].kind).toBe('retry')
+  })
+
+  it('does not go to a node that repeats its refusal unasked', () => {
+    const refusal = (ms: number) => sent(ms, 'n1>c0', { type: 'refusal', re: 'q2' })
+    const elsewhere = [sent(591, 'c0>n2', { type: 'put', key: 'a', value: 'x', id: 'q2' }), sent(600, 'n2>c0', { type: 'done', re: 'q2' })]
+    expect(shares([request, refusal(101), refusal(590), ...elsewhere])[0]).toEqual(['retry', 490])
+  })
 })
 
 it('a served request counts as answered even if its client sent more after the answer', () => {

@@ -34,6 +34,8 @@ describe('a request', () => {
     ['dynamo', 'kill n2 n3; wait 3s; get a via=n1', 'answered', 'arrived', 'n2 n3 down (kill)'],
     ['dynamo', 'link n1 -> n2 n3 corrupt=100%; put a 2 via=n1', 'answered', 'arrived', 'damaged message'],
     ['dynamo', 'disk n3 slow=200ms; put a 2 w=3 via=n1', 'answered', 'arrived', ' n3 -> n1: replicated'],
+    ['dynamo', 'hold c0 -> all; put a 2', 'not-delivered', 'held', 'hold c0 -> '],
+    ['dynamo', 'hold n1 -> rest; put a 2 via=n1', 'answered', 'arrived held', 'hold n1 -> n2 n3'],
     ['pbft', 'isolate n1; put a 2 via=n1 timeout=100ms', 'not-sent', '', 'none to n1'],
     ['dynamo', 'isolate n1; put a 2 via=n1', 'not-delivered', 'lost', 'lost: isolate n1'],
     ['dynamo', 'disk n2 n3 full; put a 2 via=n1', 'answered', expect.stringContaining('arrived'), 'n2 n3 disk full'],
@@ -47,8 +49,8 @@ describe('a request', () => {
     expect(value.split('\n').filter((line) => line.length > 76)).toEqual([])
   })
 
-  it('says that a held message is not recorded yet', async () => {
-    const { facts } = await answerAfter('dynamo', 'put a 1; hold c0 -> all; put a 2; why')
+  it('says that a delayed message is not recorded yet', async () => {
+    const { facts } = await answerAfter('dynamo', 'put a 1; link c0 -> all delay=5s; put a 2; why')
     expect(facts).toEqual({ reason: 'unrecorded', fates: '', gaps: 'in-flight' })
   })
 
