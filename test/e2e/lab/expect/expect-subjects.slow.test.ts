@@ -68,7 +68,7 @@ describe('on a healthy cluster', () => {
     ['local(city, all) = Bergen within 50ms', 'local(city, n1) = Oslo'],
     ['not local(city, all) = Oslo within 50ms', 'local(city, n1) = Oslo'],
     ['not role(all) = leader within 50ms', ' = leader'],
-    ['not role(all) = leader for 10m', ' = leader after '],
+    ['not role(all) = leader for 10m', ' = leader; the lab waited '],
     ['elections > 1000 within 50ms', 'elections = '],
     ['acked(c0) > 1000 within 50ms', 'acked(c0) = '],
     ['unknown > 0 within 50ms', 'unknown(all) = 0'],
