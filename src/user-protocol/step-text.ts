@@ -9,7 +9,7 @@ import { isObject } from '../util/schema.ts'
 import { ellipsize } from '../util/text-width.ts'
 import type { RuntimeMessage } from './default-client.ts'
 import { type ProcessEvent, type ProcessState, RESEND_TIMER } from './process-state.ts'
-import { isData } from './transport/messages.ts'
+import { isData, splitCallId } from './transport/messages.ts'
 
 const MAX_VALUE_WIDTH = 200
 
@@ -117,8 +117,12 @@ function formatMessage(message: Message, text?: string): string {
     return `reply <${id} ${text ?? (result.ok && result.value === null ? 'ok' : formatResult(result))}>`
   }
   if (isData(message)) return `data ${formatValue(message.data)} (${message.connection} #${message.seq})`
-  const { type, ...fields } = message
-  return `${messageName(type)}${Object.keys(fields).length === 0 ? '' : ` ${formatValue(fields)}`}`
+  const { type, ...all } = message
+  const { callId, fields } = splitCallId(all)
+  const parts = [messageName(type)]
+  if (Object.keys(fields).length > 0) parts.push(formatValue(fields))
+  if (callId !== null) parts.push(`(call ${callId})`)
+  return parts.join(' ')
 }
 
 export function formatValue(value: unknown): string {

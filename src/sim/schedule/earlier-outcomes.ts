@@ -54,10 +54,26 @@ const SIBLINGS_NOTE = [' concurrent values (siblings): put ', ' values side by s
 /** The sentence that explains a refusal, in a message or after the code of a failed operation. Any version may word it differently. */
 const REASON = /(?<=\bwhy: )"[^" ]* (?:[^"\\]|\\.)*"|(?<= ends: (?:failed|outcome unknown), [\w-]+, )(?!found ).*/g
 
+/** The id of a call, after the fields of its message. */
+const CALL = / \(call ([^\s)]+)\)/
+/** Up to version 0.8.0, the id of a call was the last field of its message. */
+const CALL_FIELD = /(?:(, )| \{)\$(?:call|replyTo): "([^"]*)"\}/
+/** The end of a long message that was cut off before or within that field. */
+const CUT_FIELDS = /(?:,(?: (?:\$[^…]*)?)?)?…(?=(?: (?:to|from|for) [^…]*)?$)/
+
+/** Returns a saved line with the id of its call where today's line has it. */
+function withCallAsNow(saved: string, now: string): string {
+  if (CALL.test(saved) || !CALL.test(now)) return saved
+  if (CALL_FIELD.test(saved)) return saved.replace(CALL_FIELD, (_, comma, id) => `${comma === undefined ? '' : '}'} (call ${id})`)
+  const [head = '', tail] = saved.split(CUT_FIELDS)
+  const [, , tailNow] = now.split(CALL)
+  return now.startsWith(head) && tail === tailNow ? now : saved
+}
+
 /** Whether a saved line of an outcome says the same as today's line, perhaps in the words of an earlier version. */
 export function isSameLine(savedLine: string, lineNow: string): boolean {
-  const saved = savedLine.replace(REASON, '""')
   const now = lineNow.replace(REASON, '""')
+  const saved = withCallAsNow(savedLine.replace(REASON, '""'), now)
   if (saved === now.replace(...FIRST_HINT).replace(...SIBLINGS_NOTE)) return true
   if (saved === now || !NEWER_FORMS.some((form) => form.test(now) && !form.test(saved))) return saved === now
   // An outcome has one space for each run of spaces. The checksum of such text is lost, so only its size can be compared with hex.

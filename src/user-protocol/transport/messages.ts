@@ -13,6 +13,13 @@ export interface CallReply extends Message {
   readonly error?: { readonly [field: string]: Data }
 }
 
+/** Takes the id of a call out of the fields of its request or reply. The id is null for any other message. */
+export function splitCallId(all: object): { readonly callId: string | null; readonly fields: object } {
+  const { $call, $replyTo, ...fields } = all as Partial<CallRequest & CallReply>
+  const callId = $call ?? $replyTo
+  return typeof callId === 'string' ? { callId, fields } : { callId: null, fields: all }
+}
+
 /** What a connection delivers in order. `$open` completes the handshake. */
 export type Segment =
   | { readonly type: '$open'; readonly url: string | undefined; readonly timeoutMs: number | undefined }

@@ -9,7 +9,7 @@ import { freshFolder, ROOT, runBuilt } from '../built-cli-runner.ts'
 import { type ModeName, PROFILES, profileOf } from '../generated/mode-profiles.ts'
 
 const MODES = Object.keys(PROFILES) as ModeName[]
-const INTERNAL_FORMS = /\\"|\bok null\b|\$(?:request|reply|redirect)\b|\bfragment\b/
+const INTERNAL_FORMS = /\\"|\bok null\b|\$(?:request|reply|redirect|call|replyTo)\b|\bfragment\b/
 
 /** Returns the lines that show escaped JSON, a null result or an internal name. */
 function internalForms(text: string): string[] {
@@ -41,6 +41,8 @@ it('finds each internal form', () => {
     'get x ends: ok null',
     'n1 receives $request from c0',
     'n1 receives fragment from n2',
+    'sends apply {$call: "1.1"} to n2',
+    'sends apply-reply {$replyTo: "1.1"} to n1',
   ]
   expect(internalForms([...bad, 'lookup city → n5 owns 4518'].join('\n'))).toEqual(bad)
 })

@@ -58,3 +58,13 @@ it.each([
 ])('a reason counts by its code and data, not by its sentence: %s and %s', (saved, now, isSame) => {
   expect(isSameLine(saved, now)).toBe(isSame)
 })
+
+it.each([
+  ['sends read {key: "y", $call: "1.1"} to n1', 'sends read {key: "y"} (call 1.1) to n1', true],
+  ['n2 receives read-reply {$replyTo: "1.1"} from n1', 'n2 receives read-reply (call 1.1) from n1', true],
+  ['sends read {key: "yy… to n1', 'sends read {key: "yy… (call 1.1) to n1', true],
+  ['sends read {key: "y", $ca… to n1', 'sends read {key: "y"} (call 1.1) to n1', true],
+  ['sends read {key: "y", $call: "1.1"} to n1', 'sends read {key: "y"} (call 1.2) to n1', false],
+  ['sends read {key: "y", $ca… to n1', 'sends read {key: "x"} (call 1.1) to n1', false],
+  ['sends read {key: "y", $ca… to n1', 'sends read {key: "y"} (call 1.1) to n2', false],
+])('compares the call in %s with %s', (saved, now, isSame) => expect(isSameLine(saved, now)).toBe(isSame))

@@ -1,11 +1,11 @@
 /** Lays out the chosen operations, messages, faults and status changes of a real run as the steps of one trace. */
 import { messageKind } from '../../../events/causality/message-kind.ts'
 import { firstRequestNs } from '../../../events/causality/operation-messages.ts'
+import { parseBodyLine } from '../../../events/causality/recorded-body.ts'
 import type { TracedMessage } from '../../../events/causality/traced-message.ts'
 import { compareIds, isClient } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { Json } from '../../../util/exact-json.ts'
-import { parseJsonObject } from '../../../util/io/json-lines.ts'
 import type { ShownOperation } from '../model.ts'
 import type { Trace, TraceMessage, TraceStep } from '../trace-model.ts'
 import type { Focus } from './focus.ts'
@@ -106,7 +106,7 @@ export function arrowsOf(message: TracedMessage, ends: Pick<TraceMessage, 'sentS
   return message.body.split('\n').map((line, at): TraceMessage => {
     const type = typeOfBody(line) ?? messageKind(message.type)
     if (line === '') return { from, to, type, ...ends, ...lost }
-    const fields = Object.entries(parseJsonObject(line) ?? parseCutBody(line))
+    const fields = Object.entries(parseBodyLine(line))
     const body = Object.fromEntries(fields.filter(([name, value]) => name !== 'type' && !isId(name, value)))
     return { from, to, type, body: body as Json, ...ends, ...lost, ...(message.routineLines?.includes(at) && { isRoutine: true }) }
   })
@@ -114,17 +114,6 @@ export function arrowsOf(message: TracedMessage, ends: Pick<TraceMessage, 'sentS
 
 function isId(name: string, value: unknown): boolean {
   return typeof value === 'string' && ID_FIELDS.get(name)?.test(value) === true
-}
-
-/** Parses the start of a body that was cut short: all before its last comma. The field `…` says that more followed. */
-export function parseCutBody(line: string): Readonly<Record<string, unknown>> {
-  let [closers, start] = ['', '{}']
-  for (const { 0: token, index } of line.matchAll(/"[^"\\]*(?:\\.[^"\\]*)*"?|[{}[\],]/g)) {
-    if (token === '{' || token === '[') closers = `${token === '{' ? '}' : ']'}${closers}`
-    else if (token === '}' || token === ']') closers = closers.slice(1)
-    else if (token === ',') start = `${line.slice(0, index)}${closers}`
-  }
-  return { ...parseJsonObject(start), '…': 'cut short' }
 }
 
 function byColumn(a: EndpointId, b: EndpointId): number {

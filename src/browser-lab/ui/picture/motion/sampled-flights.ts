@@ -1,10 +1,12 @@
 /** At speed 1 a message arrives within a frame. This plays some of the traced ones slowly, each after the message that caused it. */
 import { messageKind } from '../../../../events/causality/message-kind.ts'
+import { parseBodyLine } from '../../../../events/causality/recorded-body.ts'
 import { findZoneName } from '../../../../events/zone-display.ts'
 import { ProbeTraffic } from '../../../../lab/run/sampling/probe-traffic.ts'
 import { isUserClient } from '../../../../protocol/endpoint-ids.ts'
 import type { Message } from '../../../../protocol/machine.ts'
 import { findDistance } from '../../../../protocol/zones.ts'
+import { formatNamedMessage } from '../../../../user-protocol/step-text.ts'
 import type { PictureScene } from '../../../messages.ts'
 import { endOf, type Flight, type Passage, seemsReply } from './flights.ts'
 
@@ -72,14 +74,21 @@ export function tracedOf({ traced, messageLabels, probeMessages = [] }: PictureS
   const labels = new Map(messageLabels)
   const probe = new ProbeTraffic()
   return traced.flatMap(([atUs, from, to, type, fate, tookUs, , body = '', isRoutine = false, routineLines = []]) => {
-    const messages = body.split('\n').map((line) => parseMessage(line) ?? { type: messageKind(type) })
+    const lines = body.split('\n')
+    const messages = lines.map((line) => parseMessage(line) ?? { type: messageKind(type) })
     const own = messages.filter((message) => !probe.includes(from, to, message) && !probeMessages.includes(message.type))
     const shown = own.find((message) => !routineLines.includes(messages.indexOf(message)))
     const kind = (shown ?? own[0])?.type
     if (kind === undefined) return []
     const passage = { from, to, label: labels.get(kind) ?? kind, sentNs: atUs * 1e3, dueNs: (atUs + tookUs) * 1e3 }
-    return { ...passage, isRoutine: isRoutine || shown === undefined || body === '', isLost: fate !== 'passed', body }
+    const text = messages.flatMap((message, at) => (own.includes(message) ? formatLine(lines[at] as string) : [])).join('\n')
+    return { ...passage, isRoutine: isRoutine || shown === undefined || body === '', isLost: fate !== 'passed', body: text }
   })
+}
+
+function formatLine(line: string): string {
+  const { type, ...body } = parseBodyLine(line)
+  return typeof type === 'string' ? formatNamedMessage({ type, body }) : ''
 }
 
 /** Returns null for a body that was cut short. */
