@@ -169,3 +169,6 @@ export function argumentsOf<Kind>(spec: {
 }): { name: string; kind: Kind; isOptional: boolean }[] {
   return Object.entries(spec.args ?? {}).map(([name, kind]) => ({ name: name.replace(/\?$/, ''), kind, isOptional: name.endsWith('?') }))
 }
+
+/** The key-value commands that return the new value, which is printed after `ok`. */
+export const UPDATE_COMMANDS: readonly string[] = ['add', 'mul', 'append']

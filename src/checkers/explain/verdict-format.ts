@@ -2,6 +2,7 @@ import type { HistoryEvent } from '../../history/event-types.ts'
 import { type HistoryOperation, pairOperations } from '../../history/operation-pairing.ts'
 import { isTransactionControl } from '../../history/transaction-numbering.ts'
 import type { ListStep } from '../../models/transactions.ts'
+import { UPDATE_COMMANDS } from '../../protocol/mode-commands.ts'
 import { alignColumns } from '../../util/aligned-columns.ts'
 import type { Verdict } from '../checker.ts'
 import { storeOfOperation } from '../subhistory-check.ts'
@@ -90,7 +91,7 @@ export function formatInvocation({
 }
 
 /** Words an answer as the prompt does, in one short line. */
-export function formatCompletion({ type, f, value, error, was, facts, about, txn, shownAs }: HistoryEvent): string {
+export function formatCompletion({ type, f, key, value, error, was, facts, about, txn, shownAs }: HistoryEvent): string {
   switch (type) {
     case 'fail':
       return was === undefined ? `fail ${error ?? ''}` : `fail ${error ?? 'differs'}: it was ${formatHistoryValue(was)}`
@@ -104,11 +105,18 @@ export function formatCompletion({ type, f, value, error, was, facts, about, txn
       if (about === 'cluster' || ['put', 'del', 'cas', 'write'].includes(f)) return 'ok'
       if (about === undefined && typeof value === 'object' && value !== null && (f === 'pay' || 'balances' in value))
         return 'balances' in value ? `sum ${Object.values(value.balances ?? {}).reduce((sum: number, one) => sum + Number(one), 0)}` : 'ok'
+      if (about === undefined && key !== null && UPDATE_COMMANDS.includes(f)) return formatUpdate({ value, facts })
       if (typeof facts?.abridged === 'string') return `${formatHistoryValue(value)} (${facts.abridged})`
       // Lock and queue operations return a message such as `token 1`, which may have many lines. Show only the first.
       if (facts !== undefined && storeOfOperation(f) !== 'keys') return typeof value === 'string' ? firstLine(value) : 'ok'
       return f === 'get' ? formatReadResult(value) : formatHistoryValue(value)
   }
+}
+
+function formatUpdate({ value, facts }: { readonly value: unknown; readonly facts: HistoryEvent['facts'] }): string {
+  if (value === null) return 'ok'
+  const answer = `ok ${formatHistoryValue(value)}`
+  return typeof facts?.abridged === 'string' ? `${answer} (${facts.abridged})` : answer
 }
 
 function isListSteps(value: unknown): value is readonly ListStep[] {

@@ -1,5 +1,6 @@
 /** Formats a command's answer as the lines that are printed and that lab files match against. */
 
+import { UPDATE_COMMANDS } from '../../protocol/mode-commands.ts'
 import { alignColumns } from '../../util/aligned-columns.ts'
 import { type AnswerFailure, failureAsPrinted, failureForScreen } from '../../util/answer-failure.ts'
 import { escapeControls } from '../../util/control-characters.ts'
@@ -41,9 +42,6 @@ export function answerFailure({ status, code, text }: Answer, command: string, t
 export function formatAnswerTable({ table }: Pick<Answer, 'table'>): string[] | null {
   return table === undefined ? null : alignColumns(table)
 }
-
-/** The key-value commands that return the new value, which is printed after `ok`. */
-export const UPDATE_COMMANDS: readonly string[] = ['add', 'mul', 'append']
 
 function formatOk(answer: Answer, command: string): string[] {
   const { value = null, text } = answer

@@ -1,10 +1,8 @@
 /** Formats a recorded answer for a report: `ok killed n3; undo: restart n3`, `ok 7`, or just the value. */
 import type { RecordedAnswer } from '../../events/event-types.ts'
+import { UPDATE_COMMANDS } from '../../protocol/mode-commands.ts'
 import { failureForReport } from '../../util/answer-failure.ts'
 import { showRead, showValue } from '../../util/quoted-text.ts'
-
-/** Commands that return the new value, which is printed after `ok`. */
-const UPDATE_COMMANDS = ['add', 'mul', 'append']
 
 export function formatRecordedAnswer(command: string, answer: RecordedAnswer): string {
   const { status, code, text, value = null } = answer

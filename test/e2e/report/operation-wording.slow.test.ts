@@ -9,6 +9,7 @@ import { freshFolder, ROOT, runBuilt } from '../built-cli-runner.ts'
 import { type ModeName, PROFILES, profileOf } from '../generated/mode-profiles.ts'
 
 const MODES = Object.keys(PROFILES) as ModeName[]
+const UPDATES = ['add sum 5', 'mul sum 2', 'append text a']
 const INTERNAL_FORMS = /\\"|\bok null\b|\$(?:request|reply|redirect|call|replyTo)\b|\bfragment\b/
 
 /** Returns the lines that show escaped JSON, a null result or an internal name. */
@@ -57,7 +58,8 @@ describe('a lab', () => {
       const settings = Object.entries({ mode, nodes: sizes[0], ...fixed }).map(([name, value]) => `${name}: ${value}`)
       // A value of this size does not fit one datagram.
       const long = mode === 'raft' ? [`put long ${'x'.repeat(8_000)}`] : []
-      const lines = [...long, ...requestsIn(mode), mode === 'borg' ? 'lab-why' : 'why'].map((line) => `> ${line}`)
+      const updates = mode === 'raft' ? UPDATES : []
+      const lines = [...long, ...updates, ...requestsIn(mode), mode === 'borg' ? 'lab-why' : 'why'].map((line) => `> ${line}`)
       writeFileSync(join(dir, `${mode}.md`), ['---', ...settings, '---', '```lab', ...lines, '```', ''].join('\n'))
     }
     const { out, err } = await runBuilt(['run', '.', '--simulated', '--jobs', '1', '--json', '-', '--report', 'out'], '', dir)
@@ -77,6 +79,8 @@ describe('a lab', () => {
       const asked = command.replace(/ timeout=\w+/, '')
       expect(shown).toContainEqual(expect.objectContaining({ client: 'c0', asked, answered: answer.value ?? 'ok' }))
     }
+    if (mode === 'raft')
+      expect(shown.filter(({ asked }) => UPDATES.includes(asked)).map(({ answered }) => answered)).toEqual(['ok 5', 'ok 10', 'ok a'])
     const why = suite.cases[0].commands.at(-1).actual
     expect(why).toContain(`${last} by c0`)
     const names = events.flatMap(({ type, sent, records }) => {
