@@ -23,7 +23,7 @@ import { hasObjectRole, isClientId, type Program, roleOf } from '../user-protoco
 import { EmittedEvents, firstBrokenRule, type ObservedProcess, type ProcessView, toWorld } from '../user-protocol/rules-and-workload.ts'
 import { type Effects, initialState, type ProcessEvent, type ProcessState } from '../user-protocol/run-handler.ts'
 import { typedSettings } from '../user-protocol/settings.ts'
-import { formatCause, formatGiveUp, formatOutput, type OperationWords, SAVED_WORDS, timerName } from '../user-protocol/step-text.ts'
+import { formatCause, formatGiveUp, formatOutput, type OperationWords, savedWords, timerName } from '../user-protocol/step-text.ts'
 import { sourceOfHandler } from './handler-source.ts'
 import { StepRows } from './handler-trace-rows.ts'
 import { MessageFilters } from './message-filters.ts'
@@ -98,6 +98,7 @@ export class ObservedCluster {
   readonly #unseen: Set<Situation>
   readonly #seen = new Set<string>()
   #words: OperationWords | undefined
+  readonly #findOp = (id: string): Op | undefined => this.operations.findLast(({ op }) => op.id === id)?.op
   /** For each client, the newest of its operations in flight for which a reply arrived. */
   readonly #replied = new Map<Id, string>()
   readonly #onEnded: (client: Id, result: Result) => void
@@ -205,8 +206,8 @@ export class ObservedCluster {
 
   /** The words are built at their first use, since most runs word no step. */
   get words(): OperationWords {
-    if (this.#run?.isForFile === true) return SAVED_WORDS
-    this.#words ??= promptWords(this.#program, (id) => this.operations.findLast(({ op }) => op.id === id)?.op)
+    if (this.#run?.isForFile === true) return savedWords(this.#findOp)
+    this.#words ??= promptWords(this.#program, this.#findOp)
     return this.#words
   }
 

@@ -28,11 +28,18 @@ export interface OperationWords {
 }
 
 /** The outcomes in a schedule file hold the data, so that they notice any change of a result, and none of a protocol's `format`. */
-export const SAVED_WORDS: OperationWords = {
-  request: formatOp,
-  answer: (_, result) => formatResult(result),
-  message: (message) => (message.type === '$reply' && 'result' in message ? formatResult(message.result as Result) : undefined),
+export function savedWords(findOp: (id: string) => Op | undefined): OperationWords {
+  return {
+    request: formatOp,
+    answer: (op, result) => formatResult(result, op),
+    message(message) {
+      const runtime = message as RuntimeMessage
+      return runtime.type === '$reply' && 'result' in message ? formatResult(runtime.result, findOp(runtime.id)) : undefined
+    },
+  }
 }
+
+export const SAVED_WORDS = savedWords(() => undefined)
 
 /** Returns what a process does, without the process's name: `receives ping from n2`. */
 export function formatCause(event: ProcessEvent, words?: OperationWords): string {
@@ -86,7 +93,9 @@ function formatOp({ f, key, value, expected, args }: Op): string {
   return [f, ...words].filter(Boolean).join(' ')
 }
 
-function formatResult(result: Result): string {
+/** Only the operation tells an empty read from a write, since neither returns a value. */
+function formatResult(result: Result, op?: Op): string {
+  if (result.ok && result.value === null) return op?.f === 'get' ? 'none' : 'ok'
   if (result.ok) return `ok ${formatValue(result.value)}`
   return result.isUnknown ? `unknown, ${result.why ?? result.code}` : `failed, ${result.code}`
 }
@@ -96,14 +105,25 @@ export function withWords(body: Json, text: string | undefined): Json {
   return text === undefined ? body : { ...(body as JsonObject), text }
 }
 
-/** Formats a message of a step, whose type has lost the `$` that marks the default client's messages. */
-export function formatNamedMessage({ type, body }: { readonly type: string; readonly body: unknown }): string {
-  const all = isObject(body) ? body : {}
-  const { text, ...fields } = all
+/** A message of a step or a recording. Its type has lost the `$` that marks the default client's messages. */
+export interface NamedMessage {
+  readonly type: string
+  readonly body?: unknown
+}
+
+/** Returns null unless the message is a request of the default client, or a reply to one. */
+export function toRuntimeMessage({ type, body }: NamedMessage): RuntimeMessage | null {
+  const { text: _, ...fields } = isObject(body) ? body : {}
   const isRequest = type === 'request' && isObject(fields.op) && isOp(fields.op) && 'attempt' in fields
   const isReply = type === 'reply' && Object.keys(fields).join() === 'id,result' && isObject(fields.result) && 'ok' in fields.result
-  if (!isRequest && !isReply) return formatMessage({ ...all, type })
-  return formatMessage({ ...fields, type: `$${type}` }, typeof text === 'string' ? text : undefined)
+  return isRequest || isReply ? ({ ...fields, type: `$${type}` } as RuntimeMessage) : null
+}
+
+export function formatNamedMessage(message: NamedMessage): string {
+  const fields = isObject(message.body) ? message.body : {}
+  const runtime = toRuntimeMessage(message)
+  if (runtime === null) return formatMessage({ ...fields, type: message.type })
+  return formatMessage(runtime, typeof fields.text === 'string' ? fields.text : undefined)
 }
 
 /** `text` is the operation of a request, or the answer of a reply. Without it, the message's data is shown. */
@@ -114,7 +134,7 @@ function formatMessage(message: Message, text?: string): string {
     return `request ${text === undefined ? formatValue(runtime.op) : `<${runtime.op.id} ${text}>`}`
   if (runtime.type === '$reply' && 'result' in message) {
     const { id, result } = runtime
-    return `reply <${id} ${text ?? (result.ok && result.value === null ? 'ok' : formatResult(result))}>`
+    return `reply <${id} ${text ?? formatResult(result)}>`
   }
   if (isData(message)) return `data ${formatValue(message.data)} (${message.connection} #${message.seq})`
   const { type, ...all } = message

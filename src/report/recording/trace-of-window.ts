@@ -3,7 +3,7 @@ import { type TracedMessage, tracedMessageOf } from '../../events/causality/trac
 import { compareIds, isClient } from '../../protocol/endpoint-ids.ts'
 import { plural } from '../../util/plural.ts'
 import type { EventSummary, ShownOperation, WindowDetail } from './model.ts'
-import { arrowsOf } from './real-run/trace-steps.ts'
+import { arrowsOf, withReplyWords } from './real-run/trace-steps.ts'
 import type { Trace, TraceStep } from './trace-model.ts'
 
 const MAX_EVENTS = 40
@@ -50,7 +50,7 @@ export function traceOfWindow(
     processes: [...ids].sort((a, b) => Number(isClient(b)) - Number(isClient(a)) || compareIds(a, b)),
     initialStates: {},
     steps,
-    messages,
+    messages: withReplyWords(messages),
     caption: omissions(detail, story.lanes.length, eventsLeft),
   }
 }

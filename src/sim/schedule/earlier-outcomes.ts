@@ -54,6 +54,10 @@ const SIBLINGS_NOTE = [' concurrent values (siblings): put ', ' values side by s
 /** The sentence that explains a refusal, in a message or after the code of a failed operation. Any version may word it differently. */
 const REASON = /(?<=\bwhy: )"[^" ]* (?:[^"\\]|\\.)*"|(?<= ends: (?:failed|outcome unknown), [\w-]+, )(?!found ).*/g
 
+/** The answer of a write or of an empty read. Up to version 0.8.0, both were `ok null`. */
+const EMPTY_ANSWER = /(?<= ends: |\breply <\S+ )(?:ok|none)(?=$|>| \()/
+const EARLIER_EMPTY_ANSWER = 'ok null'
+
 /** The id of a call, after the fields of its message. */
 const CALL = / \(call ([^\s)]+)\)/
 /** Up to version 0.8.0, the id of a call was the last field of its message. */
@@ -72,7 +76,8 @@ function withCallAsNow(saved: string, now: string): string {
 
 /** Whether a saved line of an outcome says the same as today's line, perhaps in the words of an earlier version. */
 export function isSameLine(savedLine: string, lineNow: string): boolean {
-  const now = lineNow.replace(REASON, '""')
+  const answered = savedLine.includes(EARLIER_EMPTY_ANSWER) ? lineNow.replace(EMPTY_ANSWER, EARLIER_EMPTY_ANSWER) : lineNow
+  const now = answered.replace(REASON, '""')
   const saved = withCallAsNow(savedLine.replace(REASON, '""'), now)
   if (saved === now.replace(...FIRST_HINT).replace(...SIBLINGS_NOTE)) return true
   if (saved === now || !NEWER_FORMS.some((form) => form.test(now) && !form.test(saved))) return saved === now

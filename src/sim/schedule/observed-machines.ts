@@ -148,7 +148,7 @@ export class ObservedMachines implements ProcessViews {
   }
 
   #formatAnswer(operation: Operation | null, result: OperationResult): string {
-    if (this.#isForFile || operation === null) return formatSavedResult(result)
+    if (this.#isForFile || operation === null) return formatSavedResult(result, operation)
     const { outcome, note, why, was } = result
     const answer = wordAnswer(this.mode, operation, result)
     if (outcome === 'ok') return note === undefined ? answer : `${answer} (${note})`
@@ -173,10 +173,16 @@ function shownStateOf(machine: Machine): object {
 }
 
 /** The outcomes in a schedule file hold the whole data, so that they notice any change of a result. */
-function formatSavedResult({ outcome, code, why, value, data, was, note }: OperationResult): string {
-  const answer = data ?? value
-  if (outcome === 'ok')
-    return `ok${answer === undefined ? '' : ` ${formatValue(toShownData(answer))}`}${note === undefined ? '' : ` (${note})`}`
+function formatSavedResult({ outcome, code, why, value, data, was, note }: OperationResult, operation: Operation | null): string {
+  if (outcome === 'ok') {
+    const answer = formatSavedAnswer(data ?? value, operation)
+    return note === undefined ? answer : `${answer} (${note})`
+  }
   const details = [outcome === 'fail' ? 'failed' : 'outcome unknown', code, was === undefined ? why : `found ${formatValue(was)}`]
   return details.filter(Boolean).join(', ')
+}
+
+function formatSavedAnswer(answer: unknown, operation: Operation | null): string {
+  if (answer === null && operation?.f === 'get') return 'none'
+  return answer === null || answer === undefined ? 'ok' : `ok ${formatValue(toShownData(answer))}`
 }

@@ -94,11 +94,30 @@ describe('a lab', () => {
   })
 })
 
+async function reportOfLab(front: string[], commands: string[]): Promise<string> {
+  const dir = freshFolder()
+  writeFileSync(join(dir, 'lab.md'), ['---', ...front, '---', '```lab', ...commands.map((line) => `> ${line}`), '```', ''].join('\n'))
+  await runBuilt(['run', 'lab.md', '--simulated', '--seed', '1', '--report', 'out'], '', dir)
+  const page = readdirSync(join(dir, 'out')).find((name) => name.startsWith('lab'))
+  return visibleText(join(dir, 'out', page))
+}
+
+describe('a diagram', () => {
+  it('shows the calls of object roles, and tells an empty read from a write', async () => {
+    const mode = join(ROOT, 'test/fixtures/releases/67645a7a/stored/register.js')
+    const text = await reportOfLab([`mode: ${mode}`], ['get x', 'put x 1'])
+    expect(internalForms(text)).toEqual([])
+    expect(text).toMatch(/apply-reply .* \(call \S+\)/)
+    expect(text).toMatch(/reply <\S+ none>/)
+    expect(text).toMatch(/reply <\S+ ok>/)
+  })
+})
+
 describe('a search', () => {
   async function shownText(...args: string[]): Promise<string> {
     const { out, dir } = await runBuilt([...args, '--out', 'found'])
     await runBuilt(['report', 'found', '--out', 'page.html'], '', dir)
-    return `${out}\n${visibleText(join(dir, 'page.html'))}`
+    return [out, visibleText(join(dir, 'page.html')), readFileSync(join(dir, 'found', 'run.schedule'), 'utf8')].join('\n')
   }
 
   it('tells the answer of a write from that of an empty read', async () => {

@@ -68,3 +68,10 @@ it.each([
   ['sends read {key: "y", $ca… to n1', 'sends read {key: "x"} (call 1.1) to n1', false],
   ['sends read {key: "y", $ca… to n1', 'sends read {key: "y"} (call 1.1) to n2', false],
 ])('compares the call in %s with %s', (saved, now, isSame) => expect(isSameLine(saved, now)).toBe(isSame))
+
+it.each([
+  ['get x ends: ok null', 'get x ends: none', true],
+  ['sends reply <c1.1 ok null> to c1', 'sends reply <c1.1 ok> to c1', true],
+  ['get x ends: ok null', 'get x ends: ok "1"', false],
+  ['get x ends: ok "1"', 'get x ends: none', false],
+])('compares the answer in %s with %s', (saved, now, isSame) => expect(isSameLine(saved, now)).toBe(isSame))

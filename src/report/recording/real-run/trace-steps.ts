@@ -5,6 +5,7 @@ import { parseBodyLine } from '../../../events/causality/recorded-body.ts'
 import type { TracedMessage } from '../../../events/causality/traced-message.ts'
 import { compareIds, isClient } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
+import { ReplyWords } from '../../../user-protocol/reply-words.ts'
 import type { Json } from '../../../util/exact-json.ts'
 import type { ShownOperation } from '../model.ts'
 import type { Trace, TraceMessage, TraceStep } from '../trace-model.ts'
@@ -39,6 +40,8 @@ export function layOutTrace(
   const { shown, hidden, untilNs } = selected
   const byArrival = shown.toSorted((a, b) => a.left - b.left)
   const endSteps = new Map<TracedMessage, TraceStep>()
+  /** The answer that each reply brought, if it ended an operation. */
+  const answers = new Map<TraceStep, string>()
   const main = [...events.incidents.filter(({ atNs }) => atNs <= untilNs), ...events.nodeReports]
   for (const operation of focus.operations.filter(({ beginNs }) => beginNs < untilNs)) {
     const [invoke, complete] = stepsOfOperation({ ...operation, beginNs: firstRequestNs(operation, byArrival) }, focus)
@@ -48,6 +51,7 @@ export function layOutTrace(
     main.push(invoke)
     if (complete === null || (reply === undefined && complete.atNs > untilNs)) continue
     main.push(complete)
+    if (operation.outcome === 'ok') answers.set(complete, operation.answered)
     if (reply !== undefined && operation.outcome !== 'info') endSteps.set(reply, complete)
   }
   for (const message of shown.filter((one) => !endSteps.has(one))) {
@@ -77,10 +81,11 @@ export function layOutTrace(
     const step = main.findLast(({ process, atNs, kind }) => process === from && atNs <= time && kind !== 'network')
     return step !== undefined && (step.kind === 'invoke' || time - step.atNs <= MAX_REACTION_NS) ? step : undefined
   }
-  const messages = [
+  const arrows = [
     ...shown.flatMap((message) => arrowsOf(message, { sentStep: indexOf(senderStep(message)), endStep: indexOf(endSteps.get(message)) })),
     ...drawn.flatMap((message) => arrowsOf(message, { sentStep: null, endStep: indexOf(endSteps.get(message)), isRoutine: true })),
   ]
+  const messages = withReplyWords(arrows, ({ endStep }) => (endStep === null ? undefined : answers.get(steps[endStep] as TraceStep)))
   return { processes, initialStates: states.initialStates, steps, messages, stepOf: (message) => indexOf(endSteps.get(message)) }
 }
 
@@ -110,6 +115,13 @@ export function arrowsOf(message: TracedMessage, ends: Pick<TraceMessage, 'sentS
     const body = Object.fromEntries(fields.filter(([name, value]) => name !== 'type' && !isId(name, value)))
     return { from, to, type, body: body as Json, ...ends, ...lost, ...(message.routineLines?.includes(at) && { isRoutine: true }) }
   })
+}
+
+/** `findAnswer` returns the answer of the operation that a reply ended. */
+export function withReplyWords(arrows: readonly TraceMessage[], findAnswer?: (reply: TraceMessage) => string | undefined): TraceMessage[] {
+  const words = new ReplyWords()
+  for (const arrow of arrows) words.noteRequest(arrow)
+  return arrows.map((arrow) => words.word(arrow, findAnswer?.(arrow)))
 }
 
 function isId(name: string, value: unknown): boolean {

@@ -6,6 +6,7 @@ import { ProbeTraffic } from '../../../../lab/run/sampling/probe-traffic.ts'
 import { isUserClient } from '../../../../protocol/endpoint-ids.ts'
 import type { Message } from '../../../../protocol/machine.ts'
 import { findDistance } from '../../../../protocol/zones.ts'
+import { ReplyWords } from '../../../../user-protocol/reply-words.ts'
 import { formatNamedMessage } from '../../../../user-protocol/step-text.ts'
 import type { PictureScene } from '../../../messages.ts'
 import { endOf, type Flight, type Passage, seemsReply } from './flights.ts'
@@ -73,6 +74,7 @@ export function isStillPossible({ from, to, stop }: Flight, { nodes, impairedLin
 export function tracedOf({ traced, messageLabels, probeMessages = [] }: PictureScene): readonly Traced[] {
   const labels = new Map(messageLabels)
   const probe = new ProbeTraffic()
+  const words = new ReplyWords()
   return traced.flatMap(([atUs, from, to, type, fate, tookUs, , body = '', isRoutine = false, routineLines = []]) => {
     const lines = body.split('\n')
     const messages = lines.map((line) => parseMessage(line) ?? { type: messageKind(type) })
@@ -81,14 +83,16 @@ export function tracedOf({ traced, messageLabels, probeMessages = [] }: PictureS
     const kind = (shown ?? own[0])?.type
     if (kind === undefined) return []
     const passage = { from, to, label: labels.get(kind) ?? kind, sentNs: atUs * 1e3, dueNs: (atUs + tookUs) * 1e3 }
-    const text = messages.flatMap((message, at) => (own.includes(message) ? formatLine(lines[at] as string) : [])).join('\n')
+    const text = messages.flatMap((message, at) => (own.includes(message) ? formatLine(lines[at] as string, words) : [])).join('\n')
     return { ...passage, isRoutine: isRoutine || shown === undefined || body === '', isLost: fate !== 'passed', body: text }
   })
 }
 
-function formatLine(line: string): string {
+function formatLine(line: string, words: ReplyWords): string {
   const { type, ...body } = parseBodyLine(line)
-  return typeof type === 'string' ? formatNamedMessage({ type, body }) : ''
+  if (typeof type !== 'string') return ''
+  words.noteRequest({ type, body })
+  return formatNamedMessage(words.word({ type, body }))
 }
 
 /** Returns null for a body that was cut short. */
