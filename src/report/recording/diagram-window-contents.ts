@@ -1,5 +1,6 @@
 /** Collects the messages, operations and log events inside each selected time window, and samples them down to what a diagram can show. */
 import { messageKind } from '../../events/causality/message-kind.ts'
+import { ProbeTraffic } from '../../events/causality/probe-traffic.ts'
 import type { EventOf, MessageRecord } from '../../events/event-types.ts'
 import { compareIds, isService } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
@@ -26,6 +27,7 @@ export class WindowCollector {
   readonly #operations: ShownOperation[] = []
   readonly #witnessOperations: ShownOperation[] = []
   readonly #logEvents: LogEvent[] = []
+  readonly #probeTraffic = new ProbeTraffic()
   #logEventsDropped = 0
   #operationsDropped = 0
   #unrecorded = 0
@@ -41,7 +43,10 @@ export class WindowCollector {
     const firstNs = (records[0]?.[0] ?? atNs / 1e3) * 1e3
     if (firstNs > toNs || atNs < fromNs) return
     this.#unrecorded += left
-    for (const record of records) if (record[0] * 1e3 >= fromNs && record[0] * 1e3 <= toNs) this.#addRecord(record)
+    for (const record of records) {
+      const kept = this.#probeTraffic.removeFrom(record)
+      if (kept !== null && kept[0] * 1e3 >= fromNs && kept[0] * 1e3 <= toNs) this.#addRecord(kept)
+    }
   }
 
   addLogEvent(event: LogEvent): void {

@@ -80,6 +80,8 @@ export interface ShownOperation {
   readonly written?: string | number
   /** Set if it changes no data. */
   readonly isRead?: true
+  /** Set if it ended without an answer, or with an error that is not about the data. */
+  readonly isUnserved?: true
   /** Set if the lab read this for a check. */
   readonly isFinalRead?: true
   /** In a witness: the key's value that a successful `get`, `put` or `del` has confirmed, as text. */

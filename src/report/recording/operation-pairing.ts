@@ -1,6 +1,7 @@
 /** Turns the lines of a history, which may be damaged, into operations with their display text. */
 
 import { clientNameOf, formatHistoryValue, formatReadResult } from '../../checkers/explain/value-format.ts'
+import { isServedBy } from '../../checkers/availability.ts'
 import { formatCompletion, formatInvocation } from '../../checkers/explain/verdict-format.ts'
 import { writtenValueOf } from '../../events/causality/operation-messages.ts'
 import type { HistoryEvent } from '../../history/event-types.ts'
@@ -45,6 +46,7 @@ function shownOperation({ invoke, completion, outcome }: HistoryOperation): Show
     key: invoke.key,
     ...writtenValueOf(invoke),
     ...((invoke.f === 'get' || invoke.f === 'read') && { isRead: true }),
+    ...(completion !== null && !isServedBy(completion) && { isUnserved: true }),
     ...(isFinalRead(invoke) && { isFinalRead: true }),
     node: completion?.node ?? null,
   }

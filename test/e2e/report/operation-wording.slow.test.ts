@@ -10,7 +10,7 @@ import { type ModeName, PROFILES, profileOf } from '../generated/mode-profiles.t
 
 const MODES = Object.keys(PROFILES) as ModeName[]
 const UPDATES = ['add sum 5', 'mul sum 2', 'append text a']
-const INTERNAL_FORMS = /\\"|\bok null\b|\$(?:request|reply|redirect|call|replyTo)\b|\bfragment\b/
+const INTERNAL_FORMS = /\\"|\bok null\b|\$(?:request|reply|redirect|call|replyTo)\b|\bfragment\b|\\u0001|\p{Cc}probe/u
 
 /** Returns the lines that show escaped JSON, a null result or an internal name. */
 function internalForms(text: string): string[] {
@@ -42,6 +42,7 @@ it('finds each internal form', () => {
     'get x ends: ok null',
     'n1 receives $request from c0',
     'n1 receives fragment from n2',
+    'n2 receives read {key: "\\u0001probe27"} from n1',
     'sends apply {$call: "1.1"} to n2',
     'sends apply-reply {$replyTo: "1.1"} to n1',
   ]
@@ -110,6 +111,23 @@ describe('a diagram', () => {
     expect(text).toMatch(/apply-reply .* \(call \S+\)/)
     expect(text).toMatch(/reply <\S+ none>/)
     expect(text).toMatch(/reply <\S+ ok>/)
+  })
+
+  it("of a failed count shows the requests that were not served, and none of the health probe's", async () => {
+    const commands = ['load start rate=30/s', 'sleep n3 for=1s', 'wait 2s', 'load stop', 'expect unserved-ops = 0']
+    const text = await reportOfLab(['mode: dynamo', 'nodes: 3', 'w: 3'], commands)
+    const [first] = text.split('Run this lab again')
+    expect(first).toMatch(/l\d+ asks: .*→ fail no-quorum/s)
+    expect(text).not.toContain('(health probe)')
+    expect(internalForms(text)).toEqual([])
+  })
+
+  it("names the parts of PBFT's view change by their message", async () => {
+    const commands = ['load start rate=30/s', 'wait 1s', 'load stop', 'kill n1', 'put a 2 timeout=10s', 'why']
+    const text = await reportOfLab(['mode: pbft', 'nodes: 4'], commands)
+    expect(text).toMatch(/receives (?:view-change|new-view) \(2 of \d+\)/)
+    expect(text).not.toContain('long message')
+    expect(internalForms(text)).toEqual([])
   })
 })
 

@@ -10,7 +10,7 @@ import { DatagramNames, messagesOfDatagram } from '../../../runtime/node/wire/da
 import { emitSample } from '../recording/event-emitters.ts'
 import type { RunPort } from '../run-interface.ts'
 import { PendingMessages } from './pending-messages.ts'
-import { ProbeTraffic } from './probe-traffic.ts'
+import { ProbeTraffic } from '../../../events/causality/probe-traffic.ts'
 
 const POLL_MS = 50
 /** Limits on one event and one datagram, which keep the event file small under load. Routine messages are left out first. */

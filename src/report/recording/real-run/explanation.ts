@@ -48,12 +48,13 @@ function captionOf(focus: Focus, events: FocusEvents, { shown }: SelectedMessage
   return sentences.join(' ')
 }
 
-function subjectOf({ cause, operations: { length }, witnessSize, brokenRule }: Focus): string {
+function subjectOf({ cause, operations: { length }, witnessSize, brokenRule, showsUnserved }: Focus): string {
   if (cause === null) return length === 0 ? 'The first messages of the run.' : 'The first operations of the run.'
   if (brokenRule !== undefined) {
     const operations = cause.writes === undefined ? 'The last operations' : 'The writes concerned'
     return `${length === 0 ? 'The' : `${operations}, the`} faults, changes of leader and last reports of the nodes before the rule broke. Some may be unrelated to it.`
   }
+  if (showsUnserved) return 'The last requests that were not served, and the faults before the failure.'
   if (witnessSize === 0) return 'The last operations and faults before the failure. Some may be unrelated to it.'
   const proof = witnessSize === 1 ? 'operation that proves' : `${witnessSize} operations that prove`
   return `${length < witnessSize ? `${length} of the` : 'The'} ${proof} the violation, and the faults and changes of leader in that time.`

@@ -2,6 +2,7 @@
 
 import { messageKind } from '../../../events/causality/message-kind.ts'
 import { AFTERMATH_NS, EARLY_REQUEST_NS, mentionsKey } from '../../../events/causality/operation-messages.ts'
+import { ProbeTraffic } from '../../../events/causality/probe-traffic.ts'
 import { type TracedMessage, tracedMessageOf } from '../../../events/causality/traced-message.ts'
 import type { EventOf, KnownEvent, MessageTotals, SampledStatusRow } from '../../../events/event-types.ts'
 import { DEFAULT_LEADER_LABELS } from '../../../protocol/leader-labels.ts'
@@ -57,6 +58,7 @@ export class FocusEvents {
   readonly #incidents = new TailBuffer<TraceStep>(MAX_INCIDENTS)
   readonly #nodeReports = new TailBuffer<TraceStep>(MAX_NODE_REPORTS)
   readonly #counts = new Map<string, { sent: number; lost: number; routine: number }>()
+  readonly #probeTraffic = new ProbeTraffic()
   #earlierFaults: TraceStep[] = []
   #roomBetween = MAX_MESSAGES_BETWEEN
   #totals: MessageTotals | null = null
@@ -194,12 +196,16 @@ export class FocusEvents {
     for (const record of records) {
       const message = tracedMessageOf(record)
       if (this.#areCountsExact) this.#count(message)
+      // A request of the probe just before the span may be answered within it.
+      if (time >= this.fromNs && message.time < this.fromNs) this.#probeTraffic.removeFrom(record)
       if (!this.#isInSpan(message.time)) continue
       const span = this.#spans.find(({ fromNs, toNs, room }) => room > 0 && fromNs <= message.time && message.time <= toNs)
-      if (span !== undefined) span.room--
-      else if (this.#roomBetween > 0 && mentionsKey(message.body, this.#key)) this.#roomBetween--
-      else continue
-      this.messages.push(message)
+      if (span === undefined && (this.#roomBetween === 0 || !mentionsKey(message.body, this.#key))) continue
+      const kept = this.#probeTraffic.removeFrom(record)
+      if (kept === null) continue
+      if (span === undefined) this.#roomBetween--
+      else span.room--
+      this.messages.push(tracedMessageOf(kept))
     }
   }
 

@@ -27,6 +27,8 @@ export interface Focus {
   readonly failedNs: number | null
   /** Set if the failure is a broken rule. If that names writes, `operations` are those. */
   readonly brokenRule?: BrokenRule
+  /** Set if the failed step is about requests that were not served, and `operations` are the last of these. */
+  readonly showsUnserved?: true
 }
 
 export interface JudgedRun {
@@ -39,6 +41,8 @@ interface Failure {
   readonly cause: Cause
   readonly atNs: number
   readonly check?: ReportedCheck
+  /** Whether the failed step is about requests, of which some were not served. */
+  readonly hasErrors?: boolean
   readonly brokenRule?: BrokenRule
 }
 
@@ -49,6 +53,10 @@ export async function chooseFocus(run: JudgedRun, batches: OperationBatches): Pr
   if (brokenRule !== undefined) {
     const operations = await (brokenRule.writes.length > 0 ? operationsOfWrites(brokenRule, batches) : operationsBefore(failure, batches))
     return { cause, operations, witnessSize: 0, failedNs: atNs, brokenRule }
+  }
+  if (failure.hasErrors === true) {
+    const unserved = await unservedBefore(atNs, batches)
+    return { cause, operations: unserved, witnessSize: 0, failedNs: atNs, showsUnserved: true }
   }
   if (check === undefined || check.witness.length === 0)
     return { cause, operations: await operationsBefore(failure, batches), witnessSize: 0, failedNs: atNs }
@@ -107,22 +115,36 @@ export function failureOfBlock(block: CaseResult, { blocks, commands, lastNs }: 
   const [summary = ''] = failureSummary(block).split('\n')
   // The rule already names the command.
   const sentence = summary.replace(`${failed?.command}: `, '').replace(/^fail: /, '')
-  return { cause: { rule: failed?.command ?? block.heading, sentence }, atNs: recorded?.answer?.atNs ?? endNs }
+  const hasErrors = block.cause?.choice === 'typical'
+  return { cause: { rule: failed?.command ?? block.heading, sentence }, atNs: recorded?.answer?.atNs ?? endNs, hasErrors }
 }
 
-/** Returns the last operations on the keys that the failure names. If it names none, returns the last operations of the user's clients. */
+async function unservedBefore(atNs: number, batches: OperationBatches): Promise<readonly ShownOperation[]> {
+  const last = new TailBuffer<ShownOperation>(MAX_EARLIER_OPERATIONS)
+  for await (const batch of batches)
+    for (const operation of batch) {
+      const isUnserved = operation.isUnserved === true || operation.endNs === null
+      if (isUnserved && operation.beginNs <= atNs && !operation.isFinalRead && !isEarlierWrite(operation)) last.push(operation)
+    }
+  return last.all.toSorted((a, b) => a.beginNs - b.beginNs)
+}
+
+/** Returns the last operations on the keys that the failure names; else the last of the user's clients; else the last of the load. */
 async function operationsBefore({ cause, atNs }: Failure, batches: OperationBatches): Promise<readonly ShownOperation[]> {
   const words = JSON.stringify(`${cause.rule} ${cause.sentence}`)
   const onKeys = new TailBuffer<ShownOperation>(MAX_EARLIER_OPERATIONS)
   const ofUser = new TailBuffer<ShownOperation>(MAX_EARLIER_OPERATIONS)
+  const ofLoad = new TailBuffer<ShownOperation>(MAX_EARLIER_OPERATIONS)
   for await (const batch of batches) {
     for (const operation of batch) {
       if (operation.beginNs > atNs || isEarlierWrite(operation)) continue
       if (operation.key !== null && mentions(words, operation.key)) onKeys.push(operation)
       else if (isUserClient(operation.client)) ofUser.push(operation)
+      else if (!operation.isFinalRead) ofLoad.push(operation)
     }
   }
-  return (onKeys.all.length > 0 ? onKeys : ofUser).all.toSorted((a, b) => a.beginNs - b.beginNs)
+  const chosen = [onKeys, ofUser].find(({ all }) => all.length > 0) ?? ofLoad
+  return chosen.all.toSorted((a, b) => a.beginNs - b.beginNs)
 }
 
 async function firstOperations(batches: OperationBatches): Promise<readonly ShownOperation[]> {

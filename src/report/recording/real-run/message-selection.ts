@@ -84,12 +84,12 @@ function strongestOf(related: ReadonlyMap<TracedMessage, Relation>): TracedMessa
 
 /** Returns the last messages between servers before a failure that no operation proves, such as the votes before a second leader. */
 function lastMessages(
-  { failedNs }: Focus,
+  { failedNs, showsUnserved }: Focus,
   messages: readonly TracedMessage[],
   related: ReadonlyMap<TracedMessage, Relation>,
 ): TracedMessage[] {
   const room = MAX_SHOWN_MESSAGES / 2 - related.size
-  if (failedNs === null || room <= 0) return []
+  if (failedNs === null || showsUnserved || room <= 0) return []
   const isNotable = ({ time, from, to, isRoutine }: TracedMessage): boolean =>
     time >= failedNs - BEFORE_FAILURE_NS && !isRoutine && !isClient(from) && !isClient(to)
   return messages.filter((message) => isNotable(message) && !related.has(message)).slice(-room)

@@ -1,7 +1,7 @@
 /** Lays out the chosen operations, messages, faults and status changes of a real run as the steps of one trace. */
 import { messageKind } from '../../../events/causality/message-kind.ts'
 import { firstRequestNs } from '../../../events/causality/operation-messages.ts'
-import { parseBodyLine } from '../../../events/causality/recorded-body.ts'
+import { parseShownLine } from '../../../events/causality/recorded-body.ts'
 import type { TracedMessage } from '../../../events/causality/traced-message.ts'
 import { compareIds, isClient } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
@@ -111,7 +111,7 @@ export function arrowsOf(message: TracedMessage, ends: Pick<TraceMessage, 'sentS
   return message.body.split('\n').map((line, at): TraceMessage => {
     const type = typeOfBody(line) ?? messageKind(message.type)
     if (line === '') return { from, to, type, ...ends, ...lost }
-    const fields = Object.entries(parseBodyLine(line))
+    const fields = Object.entries(parseShownLine(line))
     const body = Object.fromEntries(fields.filter(([name, value]) => name !== 'type' && !isId(name, value)))
     return { from, to, type, body: body as Json, ...ends, ...lost, ...(message.routineLines?.includes(at) && { isRoutine: true }) }
   })

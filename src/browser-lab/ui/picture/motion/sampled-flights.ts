@@ -1,8 +1,8 @@
 /** At speed 1 a message arrives within a frame. This plays some of the traced ones slowly, each after the message that caused it. */
 import { messageKind } from '../../../../events/causality/message-kind.ts'
-import { parseBodyLine } from '../../../../events/causality/recorded-body.ts'
+import { parseShownLine } from '../../../../events/causality/recorded-body.ts'
 import { findZoneName } from '../../../../events/zone-display.ts'
-import { ProbeTraffic } from '../../../../lab/run/sampling/probe-traffic.ts'
+import { ProbeTraffic } from '../../../../events/causality/probe-traffic.ts'
 import { isUserClient } from '../../../../protocol/endpoint-ids.ts'
 import type { Message } from '../../../../protocol/machine.ts'
 import { findDistance } from '../../../../protocol/zones.ts'
@@ -89,7 +89,7 @@ export function tracedOf({ traced, messageLabels, probeMessages = [] }: PictureS
 }
 
 function formatLine(line: string, words: ReplyWords): string {
-  const { type, ...body } = parseBodyLine(line)
+  const { type, ...body } = parseShownLine(line)
   if (typeof type !== 'string') return ''
   words.noteRequest({ type, body })
   return formatNamedMessage(words.word({ type, body }))

@@ -1,7 +1,7 @@
 /** Tests which messages slow motion takes for the health probe's. */
 import { expect, test } from 'vitest'
-import { ProbeTraffic } from '../../../../src/lab/run/sampling/probe-traffic.ts'
-import { PROBE_KEY } from '../../../../src/protocol/endpoint-ids.ts'
+import { ProbeTraffic } from '../../../src/events/causality/probe-traffic.ts'
+import { PROBE_KEY } from '../../../src/protocol/endpoint-ids.ts'
 
 test("a forwarded read is the probe's to its last acknowledgement, and a client's on the same link is not", () => {
   const traffic = new ProbeTraffic()
