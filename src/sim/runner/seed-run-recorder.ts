@@ -16,6 +16,7 @@ import type { ScheduleInMode } from '../schedule/saved-schedule.ts'
 import { ScheduleRun } from '../schedule/schedule-run.ts'
 import { type SimOptions, type SimResult, simulate } from '../simulate.ts'
 import { drawSimTest } from '../simulation.ts'
+import { DatagramNames } from '../../runtime/node/wire/datagram-summary.ts'
 import { messagesIn } from '../world/datagram-decoder.ts'
 import type { World, WorldObserver } from '../world/world.ts'
 import { describeRefusal } from './refusal-log.ts'
@@ -124,6 +125,7 @@ class Sampler implements WorldObserver {
   /** The last state recorded for each thing observed, as text, so that only changes are recorded. */
   readonly #last = new Map<string, string>()
   #shape = ''
+  readonly #names = new DatagramNames()
   #sampledAtUs = 0
 
   constructor(mode: MachineMode, settings: Readonly<Record<string, string>>) {
@@ -133,7 +135,8 @@ class Sampler implements WorldObserver {
 
   onDatagram(...[{ from, to, bytes }, sentUs, arrivedUs]: Parameters<Required<WorldObserver>['onDatagram']>): void {
     const [first, ...more] = messagesIn(bytes) as Message[]
-    const type = `${messageName(first?.type ?? '?')}${more.length > 0 ? `+${more.length}` : ''}`
+    const extra = more.length > 0 ? `+${more.length}` : ''
+    const type = first === undefined ? this.#names.describe({ from, head: bytes, bytes: bytes.length }) : messageName(first.type) + extra
     this.messages.push([
       sentUs,
       from,
