@@ -19,6 +19,9 @@ export interface LogStrip {
   readonly matches?: readonly (readonly [follower: EndpointId, index: number])[]
 }
 
+/** The name of the fact with the running N, R and W. */
+export const QUORUMS_FACT = 'quorums'
+
 export interface StatusFact {
   readonly name: string
   readonly value: string

@@ -4,7 +4,7 @@ import { describeTimer, formatTimeLeft } from '../../events/fault-timers.ts'
 import { isStarting } from '../../events/health-intervals.ts'
 import { LIVE_CHECK, summariseVerdicts } from '../../events/history-verdicts.ts'
 import type { NodeScene, Scene, ThroughputPoint } from '../../events/scene/scene.ts'
-import type { StatusFact } from '../../protocol/display-types.ts'
+import { QUORUMS_FACT, type StatusFact } from '../../protocol/display-types.ts'
 import { abbreviateIds, isNode } from '../../protocol/endpoint-ids.ts'
 import type { DisplayLabels } from '../../protocol/leader-labels.ts'
 import { plural } from '../../util/plural.ts'
@@ -132,24 +132,25 @@ function modeLabel({ mode, bug, slowMotion, pace, timing }: Scene, style: Style)
 }
 
 /**
- * Renders leader, throughput and faults. If space is short, drops the sparklines and then the numbers. Faults are always shown, at least as
- * a count.
+ * Renders leader, throughput and faults. If space is short, drops the sparklines, then the quorum sizes, and then the numbers. Faults are
+ * always shown, at least as a count.
  */
 function activityRow(scene: Scene, columns: number, style: Style): StyledRow {
   const leaderPart = leaderSpans(scene)
+  const withoutQuorums = leaderSpans({ ...scene, facts: scene.facts?.filter(({ name }) => name !== QUORUMS_FACT) ?? null })
   const gap = span(`  ${style.ascii ? '|' : '│'}  `, 'dim')
   const joinParts = (parts: readonly StyledRow[]): StyledRow =>
     parts.filter((part) => part.length > 0).flatMap((part, at) => (at === 0 ? part : [gap, ...part]))
   const faultVariants = faultParts(scene, style)
   const shortestFaults = faultVariants.at(-1) ?? []
   const throughputOptions = throughputVariants(scene, style)
-  const rows = faultVariants.flatMap((faults) =>
-    throughputOptions.map(({ parts, spare }) => ({ row: joinParts([leaderPart, ...parts, faults]), spare })),
+  const leaderVariants = [leaderPart, withoutQuorums]
+  const rows = leaderVariants.flatMap((leader) =>
+    faultVariants.flatMap((faults) => throughputOptions.map(({ parts, spare }) => ({ row: joinParts([leader, ...parts, faults]), spare }))),
   )
-  const fitting = [...rows, { row: joinParts([leaderPart, shortestFaults]), spare: 0 }].find(
-    ({ row, spare }) => rowWidth(row) + spare <= columns,
-  )
-  return fitting?.row ?? fitRow(joinParts([shortestFaults, leaderPart]), columns)
+  const withoutNumbers = leaderVariants.map((leader) => ({ row: joinParts([leader, shortestFaults]), spare: 0 }))
+  const fitting = [...rows, ...withoutNumbers].find(({ row, spare }) => rowWidth(row) + spare <= columns)
+  return fitting?.row ?? fitRow(joinParts([shortestFaults, withoutQuorums]), columns)
 }
 
 function faultParts(scene: Scene, style: Style): readonly StyledRow[] {
