@@ -32,9 +32,16 @@ const TIMERS = ['at', 'after', 'every']
 /** Returns what to change in the parser's problem, so that it tells the user what to type. */
 export function adviceFor(text: string, problem: ParseProblem, grammar: Grammar): Partial<ParseProblem> {
   const found = findCorrection(text, problem, grammar)
+  if (found !== undefined && repeatsUsage(text, found, grammar)) return { correction: found.nearest }
   if (found !== undefined) return { ...found, correction: found.nearest }
   const correction = withNearestWord(text, problem)
   return correction === undefined ? exampleAdvice(text, grammar) : { correction }
+}
+
+/** The error for a word too many ends with the usage. For a command without arguments, that is the correction already. */
+function repeatsUsage(text: string, { nearest }: Correction, { commands }: Grammar): boolean {
+  const [name] = text.trim().split(/\s+/)
+  return name === nearest && commands.some(({ usage }) => usage.length === 1 && usage[0] === nearest)
 }
 
 /** For a command without its arguments. The parser names only the first one, which is enough if that is all that the command takes. */
