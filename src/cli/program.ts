@@ -221,7 +221,7 @@ function addVerificationCommands(
   const sim = program.command('sim').description('simulate faults in virtual time, and check invariants')
   addSimFlags(sim)
   addWatchFlag(sim)
-  const simSettings = new SettingFlags(sim, start === null ? [] : settingsOfSim(start.mode))
+  const simSettings = new SettingFlags(sim, start === null ? [] : settingsOfSim(start.mode), { drawn: start?.mode.settings })
   settingFlags.set(sim.name(), simSettings)
   sim.action(async () => done(await (await import('./commands/sim.ts')).simCommand(context, sim, simSettings.values, start?.mode)))
   const debug = program.command('debug').description('step through a simulated run, forward and back')

@@ -18,15 +18,24 @@ export interface ResolvedWords {
   readonly warnings: readonly string[]
 }
 
+interface SettingFlagOptions {
+  /** Passes the values on as they were typed. */
+  readonly defersCheck?: boolean
+  /** The settings of the mode whose values come from the seed, unless they are among those that may be set. */
+  readonly drawn?: readonly Setting[] | undefined
+}
+
 export class SettingFlags {
   readonly #command: Command
   readonly settings: readonly Setting[]
   /** The command's own options that have the name of a setting. */
   readonly #clashes = new Set<Option>()
+  readonly #drawn: readonly Setting[]
   readonly #given = new Map<string, string>()
 
-  /** Adds the flags, so the command must already have all its own. `defersCheck` passes the values on as they were typed. */
-  constructor(command: Command, settings: readonly Setting[], { defersCheck = false } = {}) {
+  /** Adds the flags, so the command must already have all its own. */
+  constructor(command: Command, settings: readonly Setting[], { defersCheck = false, drawn = [] }: SettingFlagOptions = {}) {
+    this.#drawn = drawn
     this.#command = command
     this.settings = settings
     const change = (name: string, text: string): SettingChange => ({ name, value: defersCheck ? text : this.#normalise(name, text) })
@@ -104,6 +113,10 @@ export class SettingFlags {
     if (findOption(this.#command, `--${name}`) !== undefined) throw new InvalidArgumentError(`${name} is a flag: write --${name}.`)
     if (isZoneSetting(name))
       throw new InvalidArgumentError(`${this.#command.name()} has no zones for this mode. Use "splitbrain chaos --set ${text}".`)
+    if (this.#drawn.some((setting) => setting.name === name))
+      throw new InvalidArgumentError(
+        `in this mode, each seed of ${this.#command.name()} chooses ${name} itself. To keep it fixed, use "splitbrain chaos" with --set ${text}.`,
+      )
     if (names.length === 0) throw new InvalidArgumentError(`${this.#command.name()} takes no settings for this mode.`)
     throw new InvalidArgumentError(unknownWordMessage('setting', name, names))
   }

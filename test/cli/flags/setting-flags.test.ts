@@ -77,3 +77,9 @@ it.each([
 ])('refuses %s', (line, message) => {
   expect(() => parse(line)).toThrow(message)
 })
+
+it('does not call a setting unknown whose value the seed chooses', () => {
+  const command = new Command('sim').exitOverride().configureOutput({ writeErr: () => {} })
+  new SettingFlags(command, [setting('r')], { drawn: [setting('n'), setting('r')] })
+  expect(() => command.parse(['--set', 'n=2'], { from: 'user' })).toThrow(/each seed.*chaos.*--set n=2/)
+})
