@@ -2,7 +2,8 @@
 import type { Id, Role } from '../protocol/public/types.ts'
 import { SourceIndex } from '../sim/schedule/source-index.ts'
 import { RESERVED_HANDLERS } from '../user-protocol/definition-check.ts'
-import { type ProcessEvent, RESEND_TIMER } from '../user-protocol/process-state.ts'
+import type { ProcessEvent } from '../user-protocol/process-state.ts'
+import { RESEND_TIMER } from '../user-protocol/resend-timer.ts'
 import { isClientId, type Program, roleOf } from '../user-protocol/resolved-definition.ts'
 import { kindOfMessage } from '../user-protocol/transport/messages.ts'
 

@@ -2,7 +2,8 @@
 import type { Id } from '../protocol/public/types.ts'
 import { MS, SECOND } from '../protocol/time.ts'
 import type { TimerLength } from '../sim/runner/seed-scope.ts'
-import { RESEND_TIMER, type Timer } from '../user-protocol/process-state.ts'
+import type { Timer } from '../user-protocol/process-state.ts'
+import { RESEND_TIMER } from '../user-protocol/resend-timer.ts'
 
 /** The short faults of a seed seldom outlast a longer timer, and few periods of it fit into the first 30 s of a recovery. */
 const LONG_TIMER_US = 2 * SECOND

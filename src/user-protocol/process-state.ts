@@ -8,9 +8,7 @@ import type { RuntimeMessage } from './default-client.ts'
 import type { Lie } from './lies.ts'
 import { copyPlain } from './plain-data.ts'
 import type { StepRefusal } from './protocol-errors.ts'
-
-/** The name of the timer that calls a client's `request` handler again, to resend the operation. */
-export const RESEND_TIMER = '$resend'
+import { RESEND_TIMER } from './resend-timer.ts'
 
 export interface Timer {
   /** The deadline on the process's monotonic clock. */

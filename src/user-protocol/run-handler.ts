@@ -5,7 +5,7 @@ import type { RuntimeMessage } from './default-client.ts'
 import { RESERVED_HANDLERS } from './definition-check.ts'
 import { Step } from './handler-effects.ts'
 import type { LiveObject } from './live-object.ts'
-import { type Effects, type Environment, type ProcessEvent, type ProcessState, RESEND_TIMER } from './process-state.ts'
+import type { Effects, Environment, ProcessEvent, ProcessState } from './process-state.ts'
 import {
   collectRefusals,
   explainError,
@@ -16,6 +16,7 @@ import {
   type StepRefusal,
   suggest,
 } from './protocol-errors.ts'
+import { RESEND_TIMER } from './resend-timer.ts'
 import { hasObjectRole, type Program } from './resolved-definition.ts'
 import { withOptionDefaults } from './settings.ts'
 import { setRunningEnvironment } from './sources.ts'

@@ -8,7 +8,8 @@ import { describeBytes, isBytes } from '../util/io/bytes.ts'
 import { isObject } from '../util/schema.ts'
 import { ellipsize } from '../util/text-width.ts'
 import type { RuntimeMessage } from './default-client.ts'
-import { type ProcessEvent, type ProcessState, RESEND_TIMER } from './process-state.ts'
+import type { ProcessEvent, ProcessState } from './process-state.ts'
+import { RESEND_TIMER } from './resend-timer.ts'
 import { isData, splitCallId } from './transport/messages.ts'
 
 const MAX_VALUE_WIDTH = 200

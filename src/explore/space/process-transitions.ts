@@ -13,8 +13,9 @@ import {
   withoutOperation,
 } from '../../user-protocol/interned/state.ts'
 import { copyPlain } from '../../user-protocol/plain-data.ts'
-import { initialState, type ProcessEvent, RESEND_TIMER } from '../../user-protocol/process-state.ts'
+import { initialState, type ProcessEvent } from '../../user-protocol/process-state.ts'
 import { ProtocolMistake } from '../../user-protocol/protocol-errors.ts'
+import { RESEND_TIMER } from '../../user-protocol/resend-timer.ts'
 import { ownInstance, type Program, roleOf } from '../../user-protocol/resolved-definition.ts'
 import type { Bounds, PlannedOperation } from '../bounds.ts'
 import { type HandlerCall, hiddenStateMistake, summarize } from './hidden-state.ts'

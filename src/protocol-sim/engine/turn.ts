@@ -5,7 +5,7 @@ import { MS } from '../../protocol/time.ts'
 import { hasSameDurableState, patched, withoutOperation } from '../../user-protocol/interned/state.ts'
 import type { Composite } from '../../user-protocol/interned/values.ts'
 import { MAX_IMMEDIATE_HANDLERS } from '../../user-protocol/machine.ts'
-import { RESEND_TIMER } from '../../user-protocol/process-state.ts'
+import { RESEND_TIMER } from '../../user-protocol/resend-timer.ts'
 import type { CallCache } from './call-cache.ts'
 import { addEvent, addMark } from './records.ts'
 import {

@@ -1,7 +1,7 @@
 /** Turns the lines of a history, which may be damaged, into operations with their display text. */
 
-import { clientNameOf, formatHistoryValue, formatReadResult } from '../../checkers/explain/value-format.ts'
 import { isServedBy } from '../../checkers/availability.ts'
+import { clientNameOf, formatHistoryValue, formatReadResult } from '../../checkers/explain/value-format.ts'
 import { formatCompletion, formatInvocation } from '../../checkers/explain/verdict-format.ts'
 import { writtenValueOf } from '../../events/causality/operation-messages.ts'
 import type { HistoryEvent } from '../../history/event-types.ts'

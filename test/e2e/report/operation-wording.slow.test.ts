@@ -105,7 +105,7 @@ async function reportOfLab(front: string[], commands: string[]): Promise<string>
 
 describe('a diagram', () => {
   it('shows the calls of object roles, and tells an empty read from a write', async () => {
-    const mode = join(ROOT, 'test/fixtures/releases/67645a7a/stored/register.js')
+    const mode = join(ROOT, 'test/fixtures/releases/67645a7a/register.js')
     const text = await reportOfLab([`mode: ${mode}`], ['get x', 'put x 1'])
     expect(internalForms(text)).toEqual([])
     expect(text).toMatch(/apply-reply .* \(call \S+\)/)

@@ -1,9 +1,9 @@
 import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { messagesOfOperation } from '../../../src/events/causality/operation-messages.ts'
+import { parseCutBody } from '../../../src/events/causality/recorded-body.ts'
 import { mentions, type TracedMessage } from '../../../src/events/causality/traced-message.ts'
 import { pathOfLostValue } from '../../../src/events/causality/value-path.ts'
-import { parseCutBody } from '../../../src/events/causality/recorded-body.ts'
 
 function message(time: number, link: string, body: object | string, fate = 'passed'): TracedMessage {
   const [from = '', to = ''] = link.split('>')

@@ -1,5 +1,6 @@
 /** In slow motion, emits each message as it departs, so that the screen can show it on its way. */
 
+import { ProbeTraffic } from '../../../events/causality/probe-traffic.ts'
 import type { MessageInFlight } from '../../../events/event-types.ts'
 import type { Departure, TransitReport } from '../../../network/types.ts'
 import type { EndpointId, Message } from '../../../protocol/machine.ts'
@@ -10,7 +11,6 @@ import { DatagramNames, messagesOfDatagram } from '../../../runtime/node/wire/da
 import { emitSample } from '../recording/event-emitters.ts'
 import type { RunPort } from '../run-interface.ts'
 import { PendingMessages } from './pending-messages.ts'
-import { ProbeTraffic } from '../../../events/causality/probe-traffic.ts'
 
 const POLL_MS = 50
 /** Limits on one event and one datagram, which keep the event file small under load. Routine messages are left out first. */

@@ -1,8 +1,8 @@
 /** At speed 1 a message arrives within a frame. This plays some of the traced ones slowly, each after the message that caused it. */
 import { messageKind } from '../../../../events/causality/message-kind.ts'
+import { ProbeTraffic } from '../../../../events/causality/probe-traffic.ts'
 import { parseShownLine } from '../../../../events/causality/recorded-body.ts'
 import { findZoneName } from '../../../../events/zone-display.ts'
-import { ProbeTraffic } from '../../../../events/causality/probe-traffic.ts'
 import { isUserClient } from '../../../../protocol/endpoint-ids.ts'
 import type { Message } from '../../../../protocol/machine.ts'
 import { findDistance } from '../../../../protocol/zones.ts'
