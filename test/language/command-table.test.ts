@@ -124,6 +124,7 @@ describe('the table of commands', () => {
       typed: { values: { K: 'city' } },
     })
     expect(parsed('ring', inDynamo)).toHaveProperty('typed', { values: {}, nodes: {} })
+    expect(refused('settings x', inDynamo)).toMatch(/Usage: settings$/)
     expect(refused('ring a b', inDynamo)).toBe('column 8: "b" is one word too many. Usage: ring [K]')
     expect(refused('ring a depth=10', inDynamo)).toBe('column 8: ring has no option depth=')
     expect(helpTopics(inDynamo)).toContain('ring')

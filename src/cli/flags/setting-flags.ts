@@ -115,7 +115,7 @@ export class SettingFlags {
       throw new InvalidArgumentError(`${this.#command.name()} has no zones for this mode. Use "splitbrain chaos --set ${text}".`)
     if (this.#drawn.some((setting) => setting.name === name))
       throw new InvalidArgumentError(
-        `in this mode, each seed of ${this.#command.name()} chooses ${name} itself. To keep it fixed, use "splitbrain chaos" with --set ${text}.`,
+        `each seed has its own settings in this mode, so ${this.#command.name()} cannot set ${name}. Use "splitbrain chaos" with --set ${text}.`,
       )
     if (names.length === 0) throw new InvalidArgumentError(`${this.#command.name()} takes no settings for this mode.`)
     throw new InvalidArgumentError(unknownWordMessage('setting', name, names))

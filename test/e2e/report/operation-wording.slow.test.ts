@@ -21,7 +21,7 @@ function internalForms(text: string): string[] {
 function visibleText(path: string): string {
   const page = readFileSync(path, 'utf8').replace(/<(script|style)\b.*?<\/\1>/gs, '')
   const tooltips = [...page.matchAll(/ (?:title|aria-label)="([^"]*)"/g)].map(([, text]) => text)
-  return [page.replace(/<[^>]*>/g, '\n'), ...tooltips].join('\n').replaceAll('&quot;', '"')
+  return [page.replace(/<[^>]*>/g, '\n'), ...tooltips].join('\n').replaceAll('&quot;', '"').replaceAll('&lt;', '<').replaceAll('&gt;', '>')
 }
 
 function jsonLines(path: string) {

@@ -171,6 +171,16 @@ describe('the header', () => {
     expect(texts(headerRows({ scene: busy, heldSeconds: null }, 100, ascii))[0]).toMatch(/^ ! degraded/)
   })
 
+  it('leaves out the quorum sizes before the throughput', () => {
+    const facts = [
+      { name: 'quorums', value: 'N=3 R=2 W=2', phrase: 'N=3 R=2 W=2' },
+      { name: 'worst', value: '', phrase: 'n1 reaches 1 of 3 replicas of some keys' },
+    ]
+    const scene = { ...busy, facts, observed: { state: 'degraded', why: 'cut', sinceNs: 0 }, predicted: null }
+    expect(header(scene, 120)[1]).toMatch(/N=3 R=2 W=2.*ops\/s/)
+    expect(header(scene, 80)[1]).toMatch(/^ n1 reaches.*ops\/s/)
+  })
+
   it('shows the statistics of a leaderless mode', () => {
     const facts = [
       { name: 'hints', value: '3', warn: true as const },
