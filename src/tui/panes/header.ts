@@ -137,7 +137,8 @@ function modeLabel({ mode, bug, slowMotion, pace, timing }: Scene, style: Style)
  */
 function activityRow(scene: Scene, columns: number, style: Style): StyledRow {
   const leaderPart = leaderSpans(scene)
-  const withoutQuorums = leaderSpans({ ...scene, facts: scene.facts?.filter(({ name }) => name !== QUORUMS_FACT) ?? null })
+  const otherFacts = scene.facts?.filter(({ name }) => name !== QUORUMS_FACT) ?? null
+  const withoutQuorums = leaderSpans({ ...scene, facts: otherFacts })
   const gap = span(`  ${style.ascii ? '|' : '│'}  `, 'dim')
   const joinParts = (parts: readonly StyledRow[]): StyledRow =>
     parts.filter((part) => part.length > 0).flatMap((part, at) => (at === 0 ? part : [gap, ...part]))
@@ -149,7 +150,13 @@ function activityRow(scene: Scene, columns: number, style: Style): StyledRow {
     faultVariants.flatMap((faults) => throughputOptions.map(({ parts, spare }) => ({ row: joinParts([leader, ...parts, faults]), spare }))),
   )
   const withoutNumbers = leaderVariants.map((leader) => ({ row: joinParts([leader, shortestFaults]), spare: 0 }))
-  const fitting = [...rows, ...withoutNumbers].find(({ row, spare }) => rowWidth(row) + spare <= columns)
+  // With quorums, the first other fact says how many replicas are reached. The rest give way to the throughput, rather than be cut off.
+  const hasQuorums = scene.facts?.some(({ name }) => name === QUORUMS_FACT) === true
+  const firstFact = leaderSpans({ ...scene, facts: otherFacts?.slice(0, 1) ?? null })
+  const brief = hasQuorums
+    ? throughputOptions.map(({ parts, spare }) => ({ row: joinParts([firstFact, ...parts, shortestFaults]), spare }))
+    : []
+  const fitting = [...rows, ...withoutNumbers, ...brief].find(({ row, spare }) => rowWidth(row) + spare <= columns)
   return fitting?.row ?? fitRow(joinParts([shortestFaults, withoutQuorums]), columns)
 }
 

@@ -179,6 +179,8 @@ describe('the header', () => {
     const scene = { ...busy, facts, observed: { state: 'degraded', why: 'cut', sinceNs: 0 }, predicted: null }
     expect(header(scene, 120)[1]).toMatch(/N=3 R=2 W=2.*ops\/s/)
     expect(header(scene, 80)[1]).toMatch(/^ n1 reaches.*ops\/s/)
+    const hints = { name: 'hints', value: '9', phrase: '9 writes to hand over, and some more' }
+    expect(header({ ...scene, facts: [...facts, hints] }, 80)[1]).toMatch(/^ n1 reaches.*ops\/s/)
   })
 
   it('shows the statistics of a leaderless mode', () => {
