@@ -66,10 +66,14 @@ function breaches(request: ChosenRequest, { rows, reason, shares, quotes, faults
   const awaitedBy = (id: string) => [
     ...own.filter(({ from }) => from.includes(id)).flatMap(({ to }) => to),
     ...reasonsOf(id).flatMap(({ reason }) => reason.from ?? []),
+    // A process whose reason is about the whole cluster, such as the monitor, holds up every server.
+    ...quotes.filter(({ reason }) => reason.about.kind === 'cluster').flatMap(({ nodes }) => nodes),
   ]
-  // A process may also wait for an election or a lease, which it then has to say itself.
-  const isExplained = (id: string) =>
-    hasFault(id) || awaitedBy(id).some((other) => other !== client && hasFault(other)) || reasonsOf(id).length > 0
+  const isExplained = (id: string) => {
+    const chain = new Set([id])
+    for (const waiter of chain) for (const other of awaitedBy(waiter)) if (other !== client) chain.add(other)
+    return [...chain].some(hasFault)
+  }
   // A share of a node is about a part of the request's time, so a reply may follow it. That of the client's wait lasts to the end.
   const hasReplied = (id: string, { kind, nodes }: TimeShare) => {
     const replies = inTime.filter(({ from, to }) => from.includes(id) && nodes.every((node) => to.includes(node)))
@@ -112,5 +116,7 @@ it('finds each kind of wrong explanation', async () => {
   expect(after({ reason: { ...explanation.reason, answeredBy: 'n9' } })).toContain('answererAnswered')
   expect(after({ reason: { ...explanation.reason, code: 'not-sent' } })).toEqual(['codeAgreesWithRows'])
   const slowLeader = { kind: 'node', nodes: [explanation.reason.answeredBy], ns: 1e9, missed: NODES } as const
+  const excuse = { nodes: slowLeader.nodes, reason: { about: { kind: 'cluster' }, code: 'busy', decision: 'waits' } } as const
+  expect(after({ shares: [slowLeader], quotes: [excuse] })).toContain('blameHasCause')
   expect(after({ shares: [slowLeader], quotes: [] })).toEqual(['missingRepliesHaveNoRow', 'blameHasCause', 'timesAddUp'])
 })

@@ -27,7 +27,15 @@ import { standbyMonitorStatus } from './monitor-status.ts'
 import { type FailoverState, failoverDeadEndOf } from './operator-advice.ts'
 import { type ChangeRequest, PromoteRequests, waiting } from './promote-requests.ts'
 
-const LEASE_AWAITED = 'the lease of the old primary has not expired yet'
+/** Why the monitor has not appointed a primary yet. */
+interface Obstacle {
+  readonly text: string
+  /** The servers whose reports would remove it. */
+  readonly awaited: readonly EndpointId[]
+  readonly isLease?: true
+}
+
+const NO_REPORTS: Obstacle = { text: 'the servers have not reported to the monitor yet', awaited: [] }
 
 export class FailoverController implements ControllerLogic {
   readonly #servers: readonly EndpointId[]
@@ -51,7 +59,7 @@ export class FailoverController implements ControllerLogic {
   #previousInSync: readonly EndpointId[] = []
   #wasStateLost = false
   #nextReasonUs = 0
-  #blockedReason: string | null = 'the servers have not reported to the monitor yet'
+  #obstacle: Obstacle = NO_REPORTS
 
   constructor(
     { nodes, helpers, settings: given, bug }: Pick<HelperMachineOptions, 'nodes' | 'helpers' | 'settings' | 'bug'>,
@@ -77,7 +85,7 @@ export class FailoverController implements ControllerLogic {
     this.#promoteTarget = null
     this.#previousInSync = []
     this.#outgoing = null
-    this.#blockedReason = 'the servers have not reported to the monitor yet'
+    this.#obstacle = NO_REPORTS
     this.#failureDetector.reset()
     // Without a stored record, the longest outstanding lease is unknown. Assuming 0 is safe, because `#rebuildInSyncSet` waits for all
     // lease holders to step down.
@@ -105,7 +113,7 @@ export class FailoverController implements ControllerLogic {
       leaseHolder: this.#leases.holder(this.#nowUs),
       expiredLeases,
       conditions: expiredLeases.map((id) => `the lease of ${id} has run out`),
-      waitsFor: this.#map.primary === null ? this.#blockedReason : null,
+      waitsFor: this.#map.primary === null ? this.#obstacle.text : null,
       deadEnd: failoverDeadEndOf(this.#failoverState),
       lost: this.#servers.filter((id) => this.#failureDetector.hasLostDisk(id)),
     }
@@ -204,17 +212,19 @@ export class FailoverController implements ControllerLogic {
     const { primary } = this.#map
     const decision = 'waits'
     if (primary === null) {
-      if (this.#blockedReason !== LEASE_AWAITED) return { code: 'no-primary', decision, rule: this.#blockedReason ?? undefined }
+      const from = this.#obstacle.awaited
+      if (this.#obstacle.isLease !== true) return { code: 'no-primary', decision, from, rule: this.#obstacle.text }
       const rule = `it appoints no primary while the lease of ${this.#outgoing?.id ?? 'the old one'} may last`
       const setting = this.#leaseUs > 0 ? durationSetting('lease', this.#leaseUs) : undefined
-      return { code: 'awaits-lease', decision, rule, setting }
+      return { code: 'awaits-lease', decision, from, rule, setting }
     }
     const hasLostDisk = this.#failureDetector.hasLostDisk(primary)
     if (this.#failureDetector.isAlive(primary) && !hasLostDisk) return null
     const problem = `the primary ${primary} ${hasLostDisk ? 'lost its disk' : 'is silent'}`
+    const from = [primary]
     if (this.#options.failover === 'manual')
-      return { code: 'manual-failover', decision, rule: `${problem}, and only "promote" replaces it`, setting: 'failover=manual' }
-    return { code: 'no-candidate', decision, rule: `${problem}, and no backup with all acknowledged writes answers` }
+      return { code: 'manual-failover', decision, from, rule: `${problem}, and only "promote" replaces it`, setting: 'failover=manual' }
+    return { code: 'no-candidate', decision, from, rule: `${problem}, and no backup with all acknowledged writes answers` }
   }
 
   #bootstrap(): void {
@@ -224,7 +234,8 @@ export class FailoverController implements ControllerLogic {
     // Wait for servers that have not pinged yet, since they may have the newest writes. In a new cluster, wait only for one failure
     // timeout.
     if (unheard.length > 0 && (!isNew || this.#failureDetector.listeningForUs < this.#options.silenceUs)) {
-      this.#blockedReason = `the monitor does not know the roles of the servers, and needs a report from ${abbreviateIds(unheard)} first`
+      const text = `the monitor does not know the roles of the servers, and needs a report from ${abbreviateIds(unheard)} first`
+      this.#obstacle = { text, awaited: unheard }
       return
     }
     const candidates = this.#electable.filter((id) => !unheard.includes(id))
@@ -259,7 +270,7 @@ export class FailoverController implements ControllerLogic {
     const candidates = this.#failoverState.inSync.filter((id) => !this.#failureDetector.hasLostDisk(id)).sort(compareIds)
     this.#previousInSync = []
     this.#outgoing = { id: primary, incarnation: life }
-    this.#blockedReason = 'the monitor is selecting a new primary'
+    this.#obstacle = { text: 'the monitor is selecting a new primary', awaited: [] }
     this.#publishRoleMap(null, candidates, epoch + 1, candidates)
   }
 
@@ -274,19 +285,20 @@ export class FailoverController implements ControllerLogic {
     if (this.#inSync.length === 0 && !this.#rebuildInSyncSet()) return
     const candidates = this.#liveCandidates()
     if (candidates.length === 0) {
-      this.#blockedReason = `the monitor cannot reach any server that has all acknowledged writes: ${backups.join(' ')}`
+      const text = `the monitor cannot reach any server that has all acknowledged writes: ${backups.join(' ')}`
+      this.#obstacle = { text, awaited: backups }
       return
     }
     const late = candidates.find((id) => this.#failureDetector.pingOf(id)?.epoch !== epoch)
     if (late !== undefined) {
-      this.#blockedReason = `${late} has not yet reported the length of its log`
+      this.#obstacle = { text: `${late} has not yet reported the length of its log`, awaited: [late] }
       return
     }
     // Wait if any candidate has been silent lately. It may have crashed, and if appointed it could become the only in-sync server and block
     // the next failover.
     const quiet = candidates.find((id) => !this.#failureDetector.wasHeardRecently(id))
     if (quiet !== undefined) {
-      this.#blockedReason = `${quiet} has not reported to the monitor recently`
+      this.#obstacle = { text: `${quiet} has not reported to the monitor recently`, awaited: [quiet] }
       return
     }
     if (this.#mustAwaitLease()) return
@@ -294,7 +306,7 @@ export class FailoverController implements ControllerLogic {
     if (best === undefined) return
     const unheard = this.#inSync.filter((id) => !this.#failureDetector.isAlive(id) && !this.#failureDetector.hasLostDisk(id))
     if (this.#failureDetector.hasLostTail(best) && unheard.length > 0) {
-      this.#blockedReason = `${best} lost the end of its log, which ${abbreviateIds(unheard)} may still have`
+      this.#obstacle = { text: `${best} lost the end of its log, which ${abbreviateIds(unheard)} may still have`, awaited: unheard }
       return
     }
     const wanted = candidates.find((id) => id === this.#promoteTarget)
@@ -317,11 +329,12 @@ export class FailoverController implements ControllerLogic {
   #mustAwaitLease(): boolean {
     const holders = this.#outgoing === null ? this.#electable : [this.#outgoing.id]
     const remainingUs = this.#leases.remainingUs(this.#nowUs)
-    if (remainingUs === 0 || holders.every((id) => this.#failureDetector.pingOf(id)?.epoch === this.#map.epoch)) return false
+    const awaited = holders.filter((id) => this.#failureDetector.pingOf(id)?.epoch !== this.#map.epoch)
+    if (remainingUs === 0 || awaited.length === 0) return false
     reached(situations.leaseAwaited)
     if (this.#leases.isInherited(this.#nowUs)) reached(situations.inheritedLeaseAwaited)
     if (remainingUs > this.#leaseUs) reached(situations.longerLeaseAwaited)
-    this.#blockedReason = LEASE_AWAITED
+    this.#obstacle = { text: 'the lease of the old primary has not expired yet', awaited, isLease: true }
     return true
   }
 
@@ -355,8 +368,8 @@ export class FailoverController implements ControllerLogic {
     const { epoch, backups } = this.#map
     const late = backups.find((id) => this.#failureDetector.pingOf(id)?.epoch !== epoch)
     const intact = backups.filter((id) => this.#failureDetector.pingOf(id)?.lost === false)
-    if (late !== undefined) this.#blockedReason = `${late} has not yet reported the length of its log`
-    else if (intact.length === 0) this.#blockedReason = 'all servers lost their disks'
+    if (late !== undefined) this.#obstacle = { text: `${late} has not yet reported the length of its log`, awaited: [late] }
+    else if (intact.length === 0) this.#obstacle = { text: 'all servers lost their disks', awaited: [] }
     if (late !== undefined || intact.length === 0) return false
     const inSync = intact.filter((id) => intact.every((other) => this.#failureDetector.compareLogs(id, other) >= 0))
     const lastOf = (id: EndpointId): number => this.#failureDetector.pingOf(id)?.last ?? 0
@@ -420,7 +433,7 @@ export class FailoverController implements ControllerLogic {
       confirmedInSync: this.#inSync,
       previousInSync: this.#previousInSync,
       target: this.#promoteTarget,
-      blockedReason: this.#blockedReason,
+      blockedReason: this.#obstacle.text,
       pingUs: this.#options.pingUs,
       nowUs: this.#nowUs,
     })
