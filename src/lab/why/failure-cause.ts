@@ -123,6 +123,7 @@ async function explain(run: Run, record: RunRecord, request: ChosenRequest): Pro
 function scopeOfStep(run: Run, { command, startNs, markNs }: FailedStep): Scope | null {
   if (command.name === 'recover') return { sinceNs: startNs }
   if (command.name === 'load') return { sinceNs: run.requests.loadBeginNs }
+  if (command.name === 'check') return command.checker === availableChecker.name ? SCOPE_OF_AVAILABLE : null
   return command.name === 'expect' ? scopeOfClaim(run, command.expectation.claim, markNs, startNs) : null
 }
 

@@ -1,6 +1,7 @@
 /** Decodes the relay's trace of a span of time into single messages, without those that the health probe caused. */
 
 import { messageKind } from '../../events/causality/message-kind.ts'
+import { ProbeTraffic } from '../../events/causality/probe-traffic.ts'
 import type { TracedMessage } from '../../events/causality/traced-message.ts'
 import { toPlainData } from '../../events/state-changes.ts'
 import type { PastTrace, TraceRecord } from '../../network/types.ts'
@@ -10,7 +11,6 @@ import { isRoutineMessage, messageLabel } from '../../protocol/message-display.t
 import type { Mode } from '../../protocol/mode.ts'
 import type { ZoneDistance } from '../../protocol/zones.ts'
 import { DatagramNames, describeDatagram, messagesOfDatagram } from '../../runtime/node/wire/datagram-summary.ts'
-import { ProbeTraffic } from '../run/sampling/probe-traffic.ts'
 
 /** Decoding more datagrams would stall the lab for over a quarter of a second. */
 const MAX_DECODED_DATAGRAMS = 20_000

@@ -17,8 +17,7 @@ const MIN_SHARE = 0.1
 export interface TimeShare {
   /**
    * `distance`: between zones. `network`: on links otherwise. `node`: between a message to a node and its next, or while it said that it waits.
-   * `answer`: the client waited
-   * for one. `retry`: it had got one, such as a refusal, and asked again later. `pause`: any other time in the client.
+   * `answer`: the client waited for one. `retry`: it had got one, such as a refusal, and asked again later. `pause`: any other time in the client.
    */
   readonly kind: 'distance' | 'network' | 'node' | 'answer' | 'retry' | 'pause'
   /** The node, or those whose answer the client waited for. */

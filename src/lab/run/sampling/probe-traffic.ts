@@ -1,1 +1,0 @@
-export { ProbeTraffic } from '../../../events/causality/probe-traffic.ts'
