@@ -101,6 +101,12 @@ for (const [front, steps, name, choice] of [
   })
 }
 
+const checked = lab('mode: dynamo; w: 3', `${OUTAGE}; check available`)
+it('explains a request for the command that checks availability', async () => {
+  const [block] = (await checked()).cases
+  expect([block.status, block.cause?.choice]).toEqual(['failed', 'typical'])
+})
+
 const passed = lab('mode: dynamo; w: 3', `${OUTAGE}; expect unserved-ops > 0`)
 it('explains nothing in a pass', async () => {
   const [block] = (await passed()).cases

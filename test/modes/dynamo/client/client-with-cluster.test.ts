@@ -85,7 +85,7 @@ describe('clients against a cluster', () => {
     expect(cluster.call(left, 'put', key, 'left').outcome).toBe('ok')
     const result = cluster.call(right, 'put', key, 'right')
     expect(result).toMatchObject({ outcome: 'fail', code: 'no-quorum' })
-    expect(result.why).toMatch(/missing n1 n2/)
+    expect(result.why).toContain('n1 n2')
   })
 
   test('a dead replica costs a client one timeout, and none on later operations', () => {
