@@ -17,7 +17,10 @@ import type { EndpointId, MachineEvent } from './machine.ts'
 export const REASON_EVENT = '$reason'
 
 export type ReasonSubject =
-  /** `request` is the id in the client's messages, if they have one. It tells a request from the client's previous one. */
+  /**
+   * `request` is the id in the client's messages, if they have one. It tells a request from the client's previous one. The client of a
+   * forwarded request that does not name its origin is the process that forwarded it.
+   */
   | { readonly kind: 'request'; readonly client: EndpointId; readonly request?: string | undefined }
   /** `term` is the one in the candidate's messages. */
   | { readonly kind: 'election'; readonly candidate: EndpointId; readonly term: number }
@@ -75,17 +78,29 @@ export function durationSetting(name: string, us: number): string {
   return `${name}=${formatDuration(us / 1_000)}`
 }
 
+/** A message in which one process passed a request on to another. */
+export interface RequestHop {
+  readonly from: EndpointId
+  readonly to: EndpointId
+  readonly ids: readonly string[]
+}
+
 /** `ids` are the ids in the client's messages during the request. If the record has none, the time alone decides. */
 export function reasonsOfRequest(
   reasons: readonly TimedReason[],
   { client, beginNs, endNs }: { readonly client: EndpointId; readonly beginNs: number; readonly endNs: number },
   ids: ReadonlySet<string> = new Set(),
+  hops: readonly RequestHop[] = [],
 ): TimedReason[] {
-  return reasons.filter(({ time, reason: { about } }) => {
+  return reasons.filter(({ time, node, reason: { about } }) => {
     // In simulated time, a client gives up one request at the very moment at which it begins the next.
     if (about.kind === 'election' || time <= beginNs) return false
     if (about.kind === 'cluster') return time <= endNs
-    if (about.client !== client) return false
+    if (about.client !== client) {
+      const isItsHop = (hop: RequestHop): boolean =>
+        hop.from === about.client && hop.to === node && hop.ids.some((id) => id === about.request)
+      return time <= endNs + MAX_LAG_NS && hops.some(isItsHop)
+    }
     if (about.request === undefined || ids.size === 0) return time <= endNs
     return ids.has(about.request) && time <= endNs + MAX_LAG_NS
   })

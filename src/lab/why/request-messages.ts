@@ -3,6 +3,7 @@ import { mentionsKey, messagesOfOperation, writtenValueOf } from '../../events/c
 import { mentions } from '../../events/causality/traced-message.ts'
 import { isClient } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
+import type { RequestHop } from '../../protocol/recorded-reason.ts'
 import { addToGroup } from '../../util/group-by.ts'
 import { isObject } from '../../util/schema.ts'
 import type { RecordedMessage } from './recorded-messages.ts'
@@ -58,12 +59,12 @@ export function messagesOfRequest(
   const reached = new Set<EndpointId>()
   const byLink = new Map<string, RequestMessage[]>()
   for (const message of candidates) {
-    const relation = related.get(message)
-    if (relation === undefined) continue
     const questions = (byLink.get(`${message.to} ${message.from}`) ?? []).filter(
       ({ fate, left }) => fate === 'passed' && left <= message.time,
     )
     const asked = questions.filter((question) => question.isCertain && mayAnswer(question, message))
+    const relation = asked.some((question) => isOutcomeOf(question, message)) ? 'answer' : related.get(message)
+    if (relation === undefined) continue
     const isAnswer = asked.some((question) => sharesId(question, message) || (relation === 'answer' && rivals.length === 0))
     const hasValue = written.written !== undefined && mentions(message.body, written.written)
     const isOnKey = (relation === 'key' || relation === 'value') && (!hasRivalOnKey || (hasValue && namesClient(message)))
@@ -141,6 +142,17 @@ export function attemptsOf(client: EndpointId, messages: readonly RequestMessage
   const hasId = (message: RequestMessage): boolean => idsOf(message).length > 0
   // A message whose contents were not recorded may have had an id.
   return sent.some(hasId) ? sent.filter((message) => hasId(message) || message.body === '') : sent
+}
+
+/** Returns the messages in which the servers passed the request on, for the reasons that name such a message instead of the client. */
+export function hopsOf(messages: readonly RequestMessage[]): RequestHop[] {
+  const questions = messages.filter(({ from, isCertain }) => isCertain && !isClient(from))
+  return questions.map((message) => ({ from: message.from, to: message.to, ids: idsOf(message) }))
+}
+
+/** A node that takes over a request acknowledges it at once, and reports the outcome later in a call that repeats the request's token. */
+function isOutcomeOf(question: RequestMessage, { fields }: RecordedMessage): boolean {
+  return typeof fields.token === 'string' && fields.token === question.fields.token
 }
 
 export function idsOf({ fields }: RecordedMessage): string[] {

@@ -32,7 +32,9 @@ it.each([
   ['raft rpc=maybe', 'cut n1 -> c0; put a 2', ['c0 never-repeats n1']],
   ['raft reads=lease', 'wait 1s; kill n1 n3; wait 1s; restart n3; wait 1s', ['n3 lease-promise']],
   ['dynamo nodes=5', 'kill n1 n2 n3; put a 2 via=n4', ['n4 forward-failed n1']],
-  ['dynamo coordination=server', 'kill n2 n3; put a 2', ['b0 no-quorum n2 n3']],
+  ['dynamo coordination=server', 'kill n2 n3; put a 2', ['n1 no-quorum n2 n3', 'b0 relayed-no-quorum']],
+  ['dynamo nodes=5', 'cut n1 -> n2 n3; put a 2 via=n4 quorum=strict', ['n1 no-quorum n2 n3', 'n4 relayed-no-quorum']],
+  ['dynamo nodes=5', 'hold n2 n3 -> rest; put a 2 via=n4', ['n1 awaits-quorum n2 n3']],
   ['dynamo coordination=server', 'kill n1 n2 n3; put a 2', ['b0 forward-failed n1', 'b0 no-node n1 n2 n3']],
   ['dynamo', 'cut rest -> n1; put a 2 via=n1', ['n1 awaits-quorum n2 n3', 'n1 no-quorum n2 n3']],
   ['dynamo', 'kill n2 n3; wait 3s; get a via=n1', ['n1 no-quorum n2 n3']],
@@ -64,6 +66,19 @@ it.each([
 it.each(['raft', 'dynamo', 'primary', 'sharded'])('a healthy load in %s mode records no reason', async (mode) => {
   const { reasons } = await reasonsAfter(mode, 'load start rate=200/s; wait 1s; wait 1s')
   expect(reasons).toEqual([])
+})
+
+it('a Dynamo node records no reason for a health probe that was forwarded to it', async () => {
+  const { reasons } = await reasonsAfter('dynamo nodes=5 coordination=server', 'kill n1 n2 n3 n4; wait 3s')
+  expect(reasons).toEqual([])
+})
+
+it('a Dynamo node with a fast clock gives up early, and says whose clock counts', async () => {
+  await withRun({ mode: 'dynamo', settings: { nodes: '3' } }, async (run) => {
+    for (const line of ['put a 1', 'clock n1 drift=100%', 'link n1 | n2 n3 delay=100ms', 'put a 2 via=n1']) await give(run, line)
+    const reason = { code: 'no-quorum', rule: expect.stringContaining('own clock'), setting: 'detector-timeout=300ms' }
+    expect(run.lab.run.events.reasons().at(-1)).toMatchObject({ node: 'n1', reason })
+  })
 })
 
 it('a commit that is aborted before its timeout says when it ended', async () => {

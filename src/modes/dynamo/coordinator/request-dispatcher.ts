@@ -39,7 +39,7 @@ export function serveClientRequests(ctx: NodeContext): void {
       if (typeof body.life === 'number' && body.life !== ctx.incarnation) {
         reached(situations.otherIncarnation)
         result({ type: 'other-life', life: ctx.incarnation })
-      } else dispatcher.dispatch(from, body, [], (outcome) => result({ ...outcome }))
+      } else dispatcher.dispatch(from, body.id, body, [], (outcome) => result({ ...outcome }))
     })
   }
 }
@@ -51,17 +51,18 @@ class RequestDispatcher {
 
   constructor(ctx: NodeContext) {
     this.#ctx = ctx
-    this.#forwarder = new RequestForwarder(ctx, (from, body, path, done) => {
+    this.#forwarder = new RequestForwarder(ctx, (from, token, body, path, done) => {
       if (!ctx.membership.isMember || this.#running >= MAX_RUNNING) return false
-      this.dispatch(from, body, path, done)
+      this.dispatch(from, token, body, path, done)
       return true
     })
   }
 
-  dispatch(from: EndpointId, body: MessageBody, path: readonly EndpointId[], reply: Done): void {
+  /** `id` is the one under which `from` has sent the request. */
+  dispatch(from: EndpointId, id: unknown, body: MessageBody, path: readonly EndpointId[], reply: Done): void {
     const ctx = this.#ctx
     const map = ctx.membership.ring.digest
-    const reasons = new RequestReasons(ctx, from, body.id)
+    const reasons = new RequestReasons(ctx, from, id, body.key)
     const refuse = (code: RefusalCode, why: string): void => {
       ctx.count(`refused-${code}`)
       reasons.onRefused({ code, why })

@@ -19,7 +19,13 @@ export const MAX_HOPS = 3
 /** Maximum wait for the outcome from a live coordinator, as a multiple of the failure detector's timeout. */
 const MAX_WAITS = 12
 
-type AcceptForwarded = (from: EndpointId, request: MessageBody, path: readonly EndpointId[], done: (reply: DynamoReply) => void) => boolean
+type AcceptForwarded = (
+  from: EndpointId,
+  token: string,
+  request: MessageBody,
+  path: readonly EndpointId[],
+  done: (reply: DynamoReply) => void,
+) => boolean
 
 export class RequestForwarder {
   readonly #ctx: NodeContext
@@ -36,7 +42,7 @@ export class RequestForwarder {
         ctx.drop('malformed')
         return
       }
-      const taken = accept(from, request as MessageBody, path, (outcome) => this.#reportOutcome(from, token, outcome))
+      const taken = accept(from, token, request as MessageBody, path, (outcome) => this.#reportOutcome(from, token, outcome))
       reply({ type: taken ? 'taken' : 'declined' })
     })
     ctx.serve('outcome', (from, body, reply) => {

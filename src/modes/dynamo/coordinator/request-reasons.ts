@@ -1,8 +1,8 @@
 /**
- * Records why one request waits or fails at this node. A forwarded request does not name its client, so only the first node or the load
- * balancer records.
+ * Records why one request waits or fails at this node. A forwarded request does not name its client, so its reasons name the process that
+ * forwarded it, and the id in that message.
  */
-import { compareIds, isClient } from '../../../protocol/endpoint-ids.ts'
+import { compareIds, PROBE_KEY } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { aboutRequest, durationSetting, REASON_EVENT, type ReasonDetails } from '../../../protocol/recorded-reason.ts'
 import { plural } from '../../../util/plural.ts'
@@ -17,23 +17,27 @@ export function explainFailedForward(to: EndpointId, outcome: 'declined' | 'sile
   return { code: 'forward-failed', decision: 'goes-on', waitsFor: 'an outcome', from: [to], rule }
 }
 
+/** The forwarder has asked no replica, so it names none as one that it waited for. */
 export function explainForwardedUnmet({ node, needed, got, missing }: Unmet): ReasonDetails {
-  const rule = `it had forwarded the request to ${node}, which needed ${plural(needed, 'reply', 'replies')} and could count on ${got}`
-  return { code: 'no-quorum', decision: 'gives-up', waitsFor: 'a reply', from: missing, rule }
+  const count = `needed ${plural(needed, 'reply', 'replies')} and could count on ${got}`
+  const uncounted = missing.length === 0 ? '' : `, without ${missing.toSorted(compareIds).join(' ')}`
+  return { code: 'relayed-no-quorum', decision: 'gives-up', rule: `it passed on the answer of ${node}, which ${count}${uncounted}` }
 }
 
 export class RequestReasons {
   readonly #ctx: NodeContext
   readonly #sender: EndpointId
   readonly #id: string | undefined
+  readonly #key: unknown
   /** The nodes that have let a call of this request time out, and have not replied since. */
   #silent: readonly EndpointId[] = []
   /** The nodes that were to coordinate the request, but declined it or stayed silent. */
   #failedCoordinators: readonly EndpointId[] = []
 
-  constructor(ctx: NodeContext, sender: EndpointId, id: unknown) {
+  constructor(ctx: NodeContext, sender: EndpointId, id: unknown, key: unknown) {
     this.#ctx = ctx
     this.#sender = sender
+    this.#key = key
     this.#id = typeof id === 'string' ? id : undefined
   }
 
@@ -44,7 +48,7 @@ export class RequestReasons {
   /** A call to a replica has timed out before the quorum was met. */
   onTimeout(node: EndpointId, needed: number): void {
     if (!this.#silent.includes(node)) this.#silent = [...this.#silent, node]
-    const rule = `it needs ${plural(needed, 'reply', 'replies')}, and did not have them in time`
+    const rule = `it needs ${plural(needed, 'reply', 'replies')}, and did not have them in time by its own clock`
     this.#record({
       code: 'awaits-quorum',
       decision: 'waits',
@@ -77,7 +81,7 @@ export class RequestReasons {
     const clauses = [`it needs ${plural(needed, 'reply', 'replies')}, and ${decision === 'refuses' ? 'could get at most' : 'had'} ${got}`]
     if (down.length > 0) clauses.push(`its failure detector had marked ${down.join(' ')} as down`)
     if (notTaken.length > 0) clauses.push(`forwarding to ${notTaken.join(' ')} had failed`)
-    if (late.length > 0) clauses.push(`${late.join(' ')} did not reply in time`)
+    if (late.length > 0) clauses.push(`${late.join(' ')} did not reply in time by its own clock`)
     const alive = late.filter((id) => this.#ctx.detector.isUp(id))
     if (alive.length > 0) clauses.push(`its failure detector still hears ${alive.join(' ')}`)
     if (uncounted.length > 0) clauses.push(`the reply of ${uncounted.join(' ')} did not count`)
@@ -94,6 +98,8 @@ export class RequestReasons {
   }
 
   #record(details: ReasonDetails): void {
-    if (isClient(this.#sender)) this.#ctx.emit(REASON_EVENT, { reason: { about: aboutRequest(this.#sender, this.#id), ...details } })
+    // Only the key shows that a forwarded request is the health probe's, which nobody asks about.
+    if (typeof this.#key === 'string' && this.#key.startsWith(PROBE_KEY)) return
+    this.#ctx.emit(REASON_EVENT, { reason: { about: aboutRequest(this.#sender, this.#id), ...details } })
   }
 }
