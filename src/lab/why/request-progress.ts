@@ -7,6 +7,8 @@ import { attemptsOf, type RequestMessage } from './request-messages.ts'
 
 /** A client ends a request at most this long after the reply that decides it has arrived. */
 const ENDING_NS = 20e6
+/** A node that has answered each poll is silent once the next has had no answer for this many intervals between polls. */
+const SILENT_INTERVALS = 2
 
 /** All kinds but `answered` and `unrecorded` claim that a message is absent, and need a complete record. */
 export type RequestProgress = Answered | { readonly kind: 'unrecorded' | 'not-sent' | 'ended-by-client' | 'not-delivered' } | Unfinished
@@ -21,7 +23,7 @@ export interface Unfinished {
   readonly kind: 'unfinished'
   /** The nodes that no message of the client reached in time. */
   readonly unreached: readonly EndpointId[]
-  /** The nodes that did not answer the last message that reached them. */
+  /** The nodes that did not answer the last message that reached them, unless it only ended a series of answered polls. */
   readonly silent: readonly EndpointId[]
   /** The nodes whose last answer was lost or late. */
   readonly missed: readonly EndpointId[]
@@ -56,13 +58,34 @@ export function classifyRequest(
   const hadNoTime = ({ to, left }: RequestMessage): boolean => endNs - left < ENDING_NS && arrived.some(({ from }) => from === to)
   const isSuperseded = ({ from, time }: RequestMessage): boolean =>
     replies.some((other) => other.from === from && other.time > time && isInTime(other))
+  const isSilent = (message: RequestMessage): boolean =>
+    !hasAnswer(message) && !hadNoTime(message) && !endsAnsweredPolls(message, sent, arrived, endNs)
   return {
     kind: 'unfinished',
     unreached: sent.map(({ to }) => to).filter((node) => !lastDelivered.has(node)),
-    silent: [...lastDelivered.values()].filter((message) => !hasAnswer(message) && !hadNoTime(message)).map(({ to }) => to),
+    silent: [...lastDelivered.values()].filter(isSilent).map(({ to }) => to),
     missed: replies.filter((reply) => !isInTime(reply) && !isSuperseded(reply)).map(({ from }) => from),
     lastReply,
   }
+}
+
+/** A client that polls a node, as for a lock, may send its last message just to withdraw. A missing answer to that alone shows nothing. */
+function endsAnsweredPolls(
+  last: RequestMessage,
+  sent: readonly RequestMessage[],
+  arrived: readonly RequestMessage[],
+  endNs: number,
+): boolean {
+  const series = sent.slice(0, sent.indexOf(last))
+  const first = series.at(-2)
+  const second = series.at(-1)
+  if (first === undefined || second === undefined) return false
+  const isAnsweredPoll = (poll: RequestMessage, next: RequestMessage): boolean =>
+    poll.to === last.to &&
+    poll.label === last.label &&
+    arrived.some(({ from, time }) => from === poll.to && time >= poll.left && time < next.left)
+  const isRecent = endNs - last.left < SILENT_INTERVALS * (second.time - first.time)
+  return isRecent && isAnsweredPoll(first, second) && isAnsweredPoll(second, last)
 }
 
 export function isTimeout({ outcome, code }: ChosenRequest): boolean {

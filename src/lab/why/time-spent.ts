@@ -6,7 +6,7 @@ import type { TimedReason } from '../../protocol/recorded-reason.ts'
 import type { FaultPeriod } from '../run/fault-periods.ts'
 import { faultsOfNode } from './message-fate.ts'
 import type { ChosenRequest } from './request-choice.ts'
-import { attemptsOf, type RequestMessage } from './request-messages.ts'
+import { attemptsOf, idsOf, type RequestMessage } from './request-messages.ts'
 import { formatSpan, listIds } from './wording.ts'
 
 /** A shorter wait needs no explanation. */
@@ -16,7 +16,7 @@ const MIN_SHARE = 0.1
 
 export interface TimeShare {
   /**
-   * `distance`: between zones. `network`: on links otherwise. `node`: between a message to a node and its next, or while it said that it waits.
+   * `distance`: between zones. `network`: on links otherwise. `node`: between the message that a node acted on and its next, or while it said that it waits.
    * `answer`: the client waited for one. `retry`: it had got one, such as a refusal, and asked again later. `pause`: any other time in the client.
    */
   readonly kind: 'distance' | 'network' | 'node' | 'answer' | 'retry' | 'pause'
@@ -54,7 +54,7 @@ export function divideTime(
     const unanswered = unansweredAt(fromNs, client, messages)
     const missedByAll = (nodes: readonly EndpointId[]): EndpointId[] => nodes.flatMap((node) => missedBy(node, toNs, endNs, all))
     const idle = fromNs > beginNs && sentNs < endNs ? 'retry' : 'pause'
-    const waiter = waiterDuring({ fromNs, toNs: sentNs }, client, messages, reasons)
+    const waiter = waiterDuring({ fromNs, toNs: sentNs }, client, all, reasons)
     if (unanswered.length > 0) add('answer', unanswered, sentNs - fromNs, missedByAll(unanswered))
     else if (waiter !== undefined) add('node', [waiter], sentNs - fromNs)
     else add(idle, [], sentNs - fromNs)
@@ -81,9 +81,13 @@ export function divideTime(
   return [...shares.values()].filter(({ ns }) => ns > 0).sort((a, b) => b.ns - a.ns)
 }
 
-/** A reply does not wait for the question of a third process, such as a client's retry at a node that is still syncing its log. */
+/** Whether the rows show that the sender of `sent` acted on `arrival`. */
 function mayCause(arrival: RequestMessage, sent: RequestMessage | undefined): boolean {
-  return sent?.isReply !== true || arrival.isReply || arrival.from === sent.to
+  if (sent === undefined) return true
+  // A node that stays idle after a reply waits for something else, so the time of that reply was not what held it up.
+  if (arrival.isReply) return isClient(sent.from) || sent.time - arrival.left <= NOTICEABLE_NS
+  // A reply does not wait for the question of a third process, such as a client's retry at a node that is still syncing its log.
+  return !sent.isReply || arrival.from === sent.to
 }
 
 /** Leaves out a message that was sent again while its receiver was still working on the first. */
@@ -118,9 +122,10 @@ function withoutNotices(messages: readonly RequestMessage[], client: EndpointId)
 function waiterDuring(
   { fromNs, toNs }: TimeSpan,
   client: EndpointId,
-  messages: readonly RequestMessage[],
+  all: readonly RequestMessage[],
   reasons: readonly TimedReason[],
 ): EndpointId | undefined {
+  const messages = all.filter(({ isCertain }) => isCertain)
   // A server may record its wait only when the client asks again.
   const known = reasons.filter(({ time, reason }) => reason.about.kind === 'request' && time <= toNs + NOTICEABLE_NS)
   const isInTouch = (node: EndpointId): boolean => {
@@ -128,20 +133,38 @@ function waiterDuring(
     const last = messages.findLast((message) => isBetween(message) && message.time <= fromNs)
     return last?.fate === 'passed'
   }
-  const latest = new Map(known.map(({ node, reason }) => [node, reason]))
-  return [...latest.keys()].find((node) => latest.get(node)?.decision === 'waits' && isInTouch(node))
+  const latest = new Map(known.map((entry) => [entry.node, entry]))
+  const waits = [...latest.values()].filter(({ reason }) => reason.decision === 'waits')
+  return waits.find((wait) => isInTouch(wait.node) && !hasMovedOn(client, wait, fromNs, all))?.node
+}
+
+/** No process records the end of a wait. It counts as over once the client tries a new node, or another after the waiter has answered. */
+function hasMovedOn(client: EndpointId, wait: TimedReason, atNs: number, messages: readonly RequestMessage[]): boolean {
+  const attempts = attemptsOf(client, messages).filter(({ time, to }) => time <= atNs && to !== wait.node)
+  const triedBefore = new Set(attempts.filter(({ time }) => time <= wait.time).map(({ to }) => to))
+  const answer = messages.find(({ from, to, fate, time }) => from === wait.node && to === client && fate === 'passed' && time >= wait.time)
+  return attempts.some(({ to, time }) => !triedBefore.has(to) || (answer !== undefined && time >= answer.left))
 }
 
 /** Returns the node that the client asked last, unless its answer has come by that time, and else the nodes that still have the request. */
 function unansweredAt(atNs: number, client: EndpointId, messages: readonly RequestMessage[]): EndpointId[] {
   const sent = attemptsOf(client, messages).filter(({ time }) => time < atNs)
   const answersTo = (question: RequestMessage): RequestMessage[] =>
-    messages.filter(({ from, to, left }) => from === question.to && to === client && left >= question.time && left <= atNs)
+    messages
+      .filter(({ from, to, left }) => from === question.to && to === client && left >= question.time && left <= atNs)
+      .filter((answer) => !haveDifferentIds(question, answer))
   const last = sent.at(-1)
   if (last === undefined) return []
   if (!answersTo(last).some(({ fate }) => fate === 'passed')) return [last.to]
   const lastByNode = new Map(sent.filter(({ fate }) => fate === 'passed').map((question) => [question.to, question]))
   return [...lastByNode.values()].filter((question) => answersTo(question).length === 0).map(({ to }) => to)
+}
+
+/** One request may have several steps, such as opening a session and writing. A late answer to one step does not answer the next. */
+function haveDifferentIds(question: RequestMessage, answer: RequestMessage): boolean {
+  const asked = idsOf(question)
+  const answered = idsOf(answer)
+  return asked.length > 0 && answered.length > 0 && !asked.some((id) => answered.includes(id))
 }
 
 /** Returns the nodes that `node` had asked by `askedNs`, and that had not replied by `untilNs`. */

@@ -147,6 +147,32 @@ describe('the time of a request', () => {
     expect(sharesIf('refuses')[0].kind).toBe('retry')
   })
 
+  it('goes to the link of a reply only if the node acted on it', () => {
+    const ack = (tookMs: number) => sent(111, 'n2>n1', { type: 'ack' }, 'passed', tookMs)
+    expect(shares([request, copy(110), ack(200), reply(600)])).toEqual([['node', 'n1', 500]])
+    expect(shares([request, copy(110), ack(480), reply(600)])[0]).toEqual(['network', 480])
+  })
+
+  it('does not go to a recorded wait after the client has moved on', () => {
+    const ask = (ms: number, node: string) => sent(ms, `c0>${node}`, { type: 'put', key: 'a', value: 'x', id: 'q2' })
+    const refusal = (ms: number, node: string) => sent(ms, `${node}>c0`, { type: 'refusal', re: 'q2' })
+    const before = [request, sent(101, 'c0>v0', { type: 'map-wanted' }), refusal(102, 'n1')]
+    const after = [ask(200, 'n4'), refusal(201, 'n4'), ask(599, 'n5'), sent(600, 'n5>c0', { type: 'done', re: 'q2' })]
+    const reason = { about: { kind: 'request', client: 'c0' }, code: 'x', decision: 'waits' } as const
+    const divided = divideTime(put, messagesOfRequest(put, [...before, ...after]), [{ time: 101 * MS, node: 'v0', reason }])
+    expect(divided.slice(0, 2)).toMatchObject([
+      { kind: 'retry', ns: 398 * MS },
+      { kind: 'node', nodes: ['v0'], ns: 98 * MS },
+    ])
+  })
+
+  it('goes to a node that has answered only an earlier step of the request', () => {
+    const write = (ms: number, node: string) => sent(ms, `c0>${node}`, { type: 'write', key: 'a', value: 'x', id: 'q3' })
+    const steps = [request, reply(101), write(102, 'n1'), sent(103, 'n1>c0', { type: 'opened', re: 'q2' })]
+    const end = [write(590, 'n2'), sent(600, 'n2>c0', { type: 'done', re: 'q3' })]
+    expect(shares([...steps, ...end])[0]).toEqual(['answer', 'n1', 487])
+  })
+
   it('does not go to a node that repeats its refusal unasked', () => {
     const refusal = (ms: number) => sent(ms, 'n1>c0', { type: 'refusal', re: 'q2' })
     const elsewhere = [sent(591, 'c0>n2', { type: 'put', key: 'a', value: 'x', id: 'q2' }), sent(600, 'n2>c0', { type: 'done', re: 'q2' })]
@@ -161,8 +187,12 @@ it('a served request counts as answered even if its client sent more after the a
 
 describe('the reason for a timeout', () => {
   const codeOf = (messages: RecordedMessage[], isComplete = true) => reasonAfter(timedOut, messages, isComplete).code
+  const poll = (ms: number) => ({ ...request, time: ms * MS, left: ms * MS })
 
   it.each([
+    ['refused', [poll(300), reply(301), poll(400), reply(401), poll(490)]],
+    ['unanswered', [poll(200), reply(201), poll(300), reply(301), poll(400), poll(490)]],
+    ['unanswered', [poll(100), reply(101), poll(200), reply(201), poll(300)]],
     ['not-sent', []],
     ['not-delivered', [{ ...request, fate: 'cut' }]],
     ['unanswered', [request, copy(110, 'cut')]],
