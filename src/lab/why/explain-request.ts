@@ -17,7 +17,7 @@ import { foldMessages } from './message-rows.ts'
 import { chooseQuotes } from './quoted-reasons.ts'
 import { decodeTrace, type RecordedMessage } from './recorded-messages.ts'
 import type { ChosenRequest } from './request-choice.ts'
-import { attemptsOf, idsOf, messagesOfRequest, type RequestMessage } from './request-messages.ts'
+import { attemptsOf, hopsOf, idsOf, messagesOfRequest, type RequestMessage } from './request-messages.ts'
 import { classifyRequest } from './request-progress.ts'
 import { reasonOf } from './request-reason.ts'
 import { describeTime, divideTime, NOTICEABLE_NS, type TimeShare } from './time-spent.ts'
@@ -47,7 +47,7 @@ export async function explainRequest(record: RunRecord, request: ChosenRequest):
   const unrelated = wasPassedOn ? all.filter(({ fate }) => fate === 'corrupt') : all
   const hindered = isTroubled ? hinderedMeanwhile(request, messages, unrelated, faults) : []
   const ids = new Set(messages.filter(({ from }) => from === client).flatMap(idsOf))
-  const recorded = reasonsOfRequest(record.reasons, request, ids)
+  const recorded = reasonsOfRequest(record.reasons, request, ids, hopsOf(messages))
   const shares = hasTimes ? divideTime(request, messages, recorded) : []
   const progress = classifyRequest(request, messages, recording, isInFlight)
   const reasons = relevantReasons(recorded, request, shares)
