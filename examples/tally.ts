@@ -32,7 +32,7 @@ export default p.define({
       args: { amounts: 'numbers' },
       options: { times: { default: 1, kind: 'count', min: 1 }, dry: { default: false, help: 'stores nothing' } },
       validate: ({ amounts }, { settings }) =>
-        amounts.some((amount: number) => amount > Number(settings.maxAmount)) ? 'an amount is over the limit' : null,
+        amounts.some((amount: number) => amount > settings.maxAmount) ? 'an amount is over the limit' : null,
       format: (total: number) => `total ${total}`,
     },
     total: { readOnly: true },

@@ -109,7 +109,32 @@ describe('its types compile in a strict project', () => {
     'export const faults: Faults = { settings: { batchSize: 2 } }',
   ].join('\n')
 
+  const protocolSettings = `
+    import { type Me, protocol } from 'splitbrain/protocol'
+    const plain = protocol()
+    const beating = plain.role({}, { start: (me) => me.after('beat', me.settings.heartbeatMs), timers: { beat() {} } })
+    plain.define({ roles: { n1: beating }, settings: { heartbeatMs: 50 }, validate: (nodes, { w }) => (w > nodes ? 'w' : null) })
+
+    const settings = { heartbeatMs: 50, isEager: true, lease: { default: 900, kind: 'duration' }, reads: { default: 'local' } } as const
+    const typed = protocol<never, typeof settings>()
+    const stop = (me: Me<never>) => me.cancel('beat')
+    const server = typed.role({}, {
+      timers: { stop },
+      start(me) {
+        const values: [number, boolean, number, string] = [me.settings.heartbeatMs, me.settings.isEager, me.settings.lease, me.settings.reads]
+        if (me.settings.heartbeatMs === 80) me.emit('changed', { values })
+        // @ts-expect-error
+        me.after('stop', me.settings.reads)
+        // @ts-expect-error
+        me.after('stop', me.settings.heartbeat)
+      },
+    })
+    // @ts-expect-error
+    typed.objectRole({}, { create: (me) => me.settings.lease.length })
+    export default typed.define({ roles: { n1: server }, settings, validate: (_, { lease }) => lease.toFixed() })`
+
   it.each([
+    ['with the settings of a protocol', protocolSettings, { lib: ['es2022'], types: [] }],
     ['with numbers as settings', numbers, { lib: ['es2022'], types: [] }],
     ['with ES2022 alone', own, { lib: ['es2022'], types: [] }],
     ['with the types of a browser', signal, { lib: ['esnext', 'dom'], types: [] }],

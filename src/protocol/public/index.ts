@@ -5,11 +5,11 @@
 import { sha256 as digest } from '@noble/hashes/sha2.js'
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js'
 import { computeDecimal } from '../../util/decimal.ts'
-import type { Message, ProtocolBuilder, Request, Result } from './types.ts'
+import type { Message, ProtocolBuilder, Request, Result, SettingDeclarations } from './types.ts'
 
 export type * from './types.ts'
 
-export function protocol<M extends Message = never>(): ProtocolBuilder<M> {
+export function protocol<M extends Message = never, D extends SettingDeclarations = SettingDeclarations>(): ProtocolBuilder<M, D> {
   return {
     role: (state, handlers) => ({ kind: 'role', state, handlers }),
     objectRole: (state, handlers) => ({ kind: 'role', state: { memory: {}, ...state }, handlers, holdsObject: true }),

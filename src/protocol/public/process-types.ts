@@ -77,7 +77,12 @@ export interface State {
 }
 
 export type SettingValue = number | boolean | string
-export type Settings = { readonly [name: string]: SettingValue }
+/**
+ * The values of the settings, by name. A role is written before the definition that declares them, so their types are checked only after
+ * `protocol<Message, typeof settings>()`.
+ */
+// biome-ignore lint/suspicious/noExplicitAny: a union would refuse `me.after('beat', me.settings.heartbeatMs)`
+export type Settings = { readonly [name: string]: any }
 
 /** A process's identity and state. */
 export interface Process<S extends State = State> {
@@ -87,7 +92,7 @@ export interface Process<S extends State = State> {
 }
 
 /** A handler's access to its own process: state, clocks, messages and timers. Valid only until the handler returns. */
-export interface Me<M extends Message = Message, S extends State = State> extends Process<S> {
+export interface Me<M extends Message = Message, S extends State = State, V extends Settings = Settings> extends Process<S> {
   /** All nodes, in order: `n1`, `n2`, … */
   readonly nodes: readonly Id[]
   /** The nodes other than this process. */
@@ -103,7 +108,7 @@ export interface Me<M extends Message = Message, S extends State = State> extend
   /** The wall clock in milliseconds. It can jump. */
   readonly wall: number
   readonly random: Random
-  readonly settings: Settings
+  readonly settings: V
   /** In a client: the operation in flight. Otherwise null. */
   readonly op: Op | null
   /** Whether the deliberate bug with this name is switched on (`--bug NAME`). */
@@ -173,26 +178,29 @@ export interface Reason {
 /**
  * A role's handlers: one per message type, plus `start`, `timers`, `request` and `row`. No message type may have one of these four names.
  */
-export type Handlers<M extends Message, S extends State> = {
+export type Handlers<M extends Message, S extends State, V extends Settings = Settings> = {
   /** Runs at each start, with `disk` recovered and `memory` fresh. */
-  start?(me: Me<M, S>): void
+  start?(me: Me<M, S, V>): void
   // biome-ignore lint/suspicious/noExplicitAny: each timer annotates its own data
-  timers?: { readonly [name: string]: (me: Me<M, S>, data: any) => void }
+  timers?: { readonly [name: string]: (me: Me<M, S, V>, data: any) => void }
   /**
    * Handles an operation. On a server, it is called when the default client's request arrives. On a client, it is called when the operation
    * begins, and again if there is no answer after `resendMs`.
    */
-  request?(me: Me<M, S>, op: Op): void
+  request?(me: Me<M, S, V>, op: Op): void
   /**
    * Returns the process's columns in the status table (default: a summary of its state). `expect` can test each column, as in `term(n1)`.
    * If the leader returns `role: 'leader'`, commands can select nodes as `leader` and `follower`. Return `term` too if several nodes may
    * claim to be leader.
    */
   row?(process: Process<S>): { readonly [column: string]: Data }
-} & { readonly [T in M['type']]?: (me: Me<M, S>, message: Extract<M, { readonly type: T }>, from: Id) => void }
+} & { readonly [T in M['type']]?: (me: Me<M, S, V>, message: Extract<M, { readonly type: T }>, from: Id) => void }
 
 /** The `me` of an object role. It stays valid until the process crashes, also in callbacks. For timers, use `setTimeout`. */
-export type ObjectMe<M extends Message = Message, S extends State = State> = Omit<Me<M, S>, 'after' | 'every' | 'cancel' | 'op'> & {
+export type ObjectMe<M extends Message = Message, S extends State = State, V extends Settings = Settings> = Omit<
+  Me<M, S, V>,
+  'after' | 'every' | 'cancel' | 'op'
+> & {
   /** Calls `serve` of another object role, at most once. Resolves to its result. Rejects with its error, or with the code `ETIMEDOUT`. */
   call<Reply = unknown>(to: Id, message: M, options?: CallOptions): Promise<Reply>
   /** Opens an ordered connection to another object role, whose `accept` gets the other end. */
@@ -200,24 +208,24 @@ export type ObjectMe<M extends Message = Message, S extends State = State> = Omi
 }
 
 /** The handlers of a role that holds a live object of type `O`, which may use classes, promises and Node's timers. */
-export interface ObjectHandlers<M extends Message, S extends State, O, V extends object> {
+export interface ObjectHandlers<M extends Message, S extends State, O, Shown extends object, V extends Settings = Settings> {
   /** Builds the object at each start, with `disk` recovered. If it is async, messages and requests wait for it. */
-  create(me: ObjectMe<M, S>): O | Promise<O>
+  create(me: ObjectMe<M, S, V>): O | Promise<O>
   /** Handles every message of `me.send`. It may be async. */
-  receive?(object: O, message: M, from: Id, me: ObjectMe<M, S>): unknown
+  receive?(object: O, message: M, from: Id, me: ObjectMe<M, S, V>): unknown
   /** Answers a `me.call`. It may be async. Its result or its error goes to the caller. */
-  serve?(object: O, message: M, from: Id, me: ObjectMe<M, S>): unknown
+  serve?(object: O, message: M, from: Id, me: ObjectMe<M, S, V>): unknown
   /** Takes this end of a connection that `from` opened with `me.connect`. Add the listeners at once, since messages do not wait for them. */
-  accept?(object: O, connection: Connection, from: Id, me: ObjectMe<M, S>): unknown
+  accept?(object: O, connection: Connection, from: Id, me: ObjectMe<M, S, V>): unknown
   /**
    * Performs an operation. It may be async. Its result answers the client, unless `me.ok`, `me.fail`, `me.unknown`, `me.reply` or
    * `me.redirect` has already done so.
    */
-  request?(object: O, op: Op, me: ObjectMe<M, S>): unknown
+  request?(object: O, op: Op, me: ObjectMe<M, S, V>): unknown
   /** Returns the object's state as plain data. It is called after every step, and its fields appear in the process's `memory`. */
-  show?(object: O): V
+  show?(object: O): Shown
   /** As `Handlers.row`. */
-  row?(process: Process<ShownState<S, V>>): { readonly [column: string]: Data }
+  row?(process: Process<ShownState<S, Shown>>): { readonly [column: string]: Data }
 }
 
 /** The state of an object role. A process that is down or still in `create` has only the initial `memory` of `S`. */

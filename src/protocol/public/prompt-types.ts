@@ -123,3 +123,14 @@ export interface SettingSpec {
   /** Set if `set` must not change the setting on a running cluster. */
   readonly fixed?: boolean
 }
+
+/** The default value or the specification of each setting. */
+export type SettingDeclarations = { readonly [name: string]: SettingValue | SettingSpec }
+
+/** Gives each setting the type of its default. Without known names, it is `Settings`. */
+export type SettingValues<D extends SettingDeclarations> = string extends keyof D
+  ? Settings
+  : { readonly [Name in keyof D]: WidenedSetting<D[Name] extends SettingSpec ? D[Name]['default'] : D[Name]> }
+
+/** A user can change a setting, so a default of 50 stands for any number. */
+type WidenedSetting<T> = T extends number ? number : T extends boolean ? boolean : string

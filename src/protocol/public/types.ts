@@ -19,21 +19,7 @@ import type {
   World,
 } from './checking-types.ts'
 import type { Picture } from './picture-types.ts'
-import type {
-  Handlers,
-  Id,
-  Message,
-  ObjectHandlers,
-  Op,
-  Random,
-  Request,
-  Result,
-  Role,
-  Settings,
-  SettingValue,
-  ShownState,
-  State,
-} from './process-types.ts'
+import type { Handlers, Id, Message, ObjectHandlers, Op, Random, Request, Result, Role, ShownState, State } from './process-types.ts'
 import type {
   About,
   ActionSpec,
@@ -42,7 +28,8 @@ import type {
   OperationSpec,
   ProcessRow,
   QuerySpec,
-  SettingSpec,
+  SettingDeclarations,
+  SettingValues,
   SubjectSpec,
   Summary,
 } from './prompt-types.ts'
@@ -72,7 +59,7 @@ export interface WorkloadContext {
   readonly nodes: readonly Id[]
 }
 
-export interface Definition<M extends Message = Message> {
+export interface Definition<M extends Message = Message, D extends SettingDeclarations = SettingDeclarations> {
   /** The protocol's name. Default: the name of its file. */
   readonly name?: string
   /** The role that each process runs, by id: `n` means every node, `n1` one node, and `v0` a helper process (any letter but c, l, n, p). */
@@ -85,13 +72,13 @@ export interface Definition<M extends Message = Message> {
   readonly resendMs?: number
   /** The operations that clients may request. Default: `put` and `get`. Built-in key-value operations need only their name. */
   readonly operations?: readonly string[] | { readonly [name: string]: OperationSpec }
-  readonly settings?: { readonly [name: string]: SettingValue | SettingSpec }
+  readonly settings?: D
   /** The protocol's deliberate bugs: a list of names, or a map from each name to the rule that the bug breaks. */
   readonly bugs?: readonly string[] | { readonly [name: string]: string | BugSpec }
   /** The ways in which a node can lie (`lie n4 NAME`), each with one line of help. Handlers read `me.lie`. */
   readonly lies?: { readonly [name: string]: string | LieSpec }
   /** Returns what is wrong with this node count and these settings, or null. */
-  validate?(nodes: number, settings: Settings): string | null
+  validate?(nodes: number, settings: SettingValues<D>): string | null
   readonly guarantees?: { readonly [name: string]: Guarantee }
   /** Chooses the node count and settings of one seed of `sim`. The user's flags override them. */
   configure?(random: Random): Configuration
@@ -102,7 +89,7 @@ export interface Definition<M extends Message = Message> {
   readonly subjects?: { readonly [name: string]: SubjectSpec }
   readonly about?: About
   /** Computes the status line from the processes' rows. */
-  summary?(rows: readonly ProcessRow[], settings: Settings): Summary
+  summary?(rows: readonly ProcessRow[], settings: SettingValues<D>): Summary
   /** Returns the sentence that the screen shows for an emitted event, or null to hide it. Default: its type and fields. */
   describe?(event: EmittedEvent): string | null
   /** Invariants, checked after every step. */
@@ -158,16 +145,19 @@ export interface Stage {
   readonly hidden?: boolean
 }
 
-export interface ProtocolBuilder<M extends Message> {
-  role<S extends State>(state: S, handlers: Handlers<M, S>): Role<S>
+export interface ProtocolBuilder<M extends Message, D extends SettingDeclarations = SettingDeclarations> {
+  role<S extends State>(state: S, handlers: Handlers<M, S, SettingValues<D>>): Role<S>
   /** Defines a role that holds a live object, such as an instance of an existing library. */
-  objectRole<S extends State, O, V extends object = object>(state: S, handlers: ObjectHandlers<M, S, O, V>): Role<ShownState<S, V>>
+  objectRole<S extends State, O, V extends object = object>(
+    state: S,
+    handlers: ObjectHandlers<M, S, O, V, SettingValues<D>>,
+  ): Role<ShownState<S, V>>
   /** Builds the protocol from its definition. The result must be the default export of the protocol's file. */
-  define(definition: Definition<NetworkMessage<M>>): Protocol
+  define(definition: Definition<NetworkMessage<M>, D>): Protocol
 }
 
-/** Starts defining a protocol whose messages have the type `M`, and returns the builder for it. */
-export declare function protocol<M extends Message = never>(): ProtocolBuilder<M>
+/** Starts defining a protocol whose messages have the type `M`, and whose `settings` have the type `D`. Returns the builder for it. */
+export declare function protocol<M extends Message = never, D extends SettingDeclarations = SettingDeclarations>(): ProtocolBuilder<M, D>
 
 /** Applies `get`, `put`, `del`, `cas`, `add` or `append` to a table of values, with the meaning that the checkers expect. */
 export declare function applyOp(values: { [key: string]: string }, op: Request): Result
