@@ -25,7 +25,16 @@ export interface ServerProcessOptions {
   readonly start: StartInfo
   readonly system: Pick<
     ServerSystem,
-    'prepare' | 'isReady' | 'answersPeers' | 'isListening' | 'onReady' | 'status' | 'inspect' | 'readyTimeoutMs' | 'stopSignal'
+    | 'prepare'
+    | 'isReady'
+    | 'answersPeers'
+    | 'isListening'
+    | 'afterStart'
+    | 'onReady'
+    | 'status'
+    | 'inspect'
+    | 'readyTimeoutMs'
+    | 'stopSignal'
   > &
     (Pick<ServerSystem, 'command'> | Launcher)
   /** Set if `prepare` waits for the rest of the cluster. The supervisor then does not wait for the program; the owner awaits `ready`. */
@@ -197,13 +206,14 @@ export class ServerProcess extends SupervisedProcess implements NodeHandle {
         aborted.throwIfAborted()
         await openFronts()
       }
+      await this.#runAfterStart(timeoutMs)
       await pollUntil(this.#options.readyText?.() ?? 'it to be ready', () => system.isReady(id, start), timeoutMs, aborted)
       await unlessAborted(system.onReady?.(id, start), aborted)
       if (!start.isClusterStart) await unlessAborted(this.#readStatus(), aborted)
       aborted.throwIfAborted()
     } catch (error) {
       if (aborted.aborted) throw aborted.reason
-      if (error instanceof EnvironmentFailure) throw error
+      if (error instanceof EnvironmentFailure || error instanceof NodeDidNotStart) throw error
       const why = [messageOf(error), await this.#options.explainTimeout?.()].filter(Boolean).join('; ')
       throw new NodeDidNotStart(id, withLogTail(why, this.#output()))
     }
@@ -211,6 +221,20 @@ export class ServerProcess extends SupervisedProcess implements NodeHandle {
     this.#options.onStatus?.()
     this.#statusTimer = setInterval(() => void this.#queryStatus(), STATUS_INTERVAL_MS).unref()
     void this.#queryStatus()
+  }
+
+  /** The end of the server aborts the start, and so kills the tool. */
+  async #runAfterStart(readyTimeoutMs: number): Promise<void> {
+    const { id, start, system, runner, filterOutput } = this.#options
+    const tool = system.afterStart?.(id)
+    if (tool === undefined) return
+    const { signal: aborted } = this.#starting
+    await pollUntil('it to be ready', () => system.isReady(id, { ...start, isClusterStart: false }), readyTimeoutMs, aborted)
+    await runner.run(id, tool.command, { timeoutMs: tool.timeoutMs, signal: aborted }).catch((error: unknown) => {
+      if (error instanceof EnvironmentFailure) throw error
+      const why = `its after-start command failed: ${messageOf(error)}`
+      throw new NodeDidNotStart(id, filterOutput?.(why) ?? why)
+    })
   }
 
   #startFailureOf(error: unknown): Error {

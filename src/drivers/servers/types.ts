@@ -53,6 +53,11 @@ export interface Command {
   readonly cwd?: string
 }
 
+export interface AfterStartTool {
+  readonly command: Command
+  readonly timeoutMs: number
+}
+
 export interface CommandResult {
   /** The exit code; null if a signal or the timeout ended the program. */
   readonly code: number | null
@@ -241,6 +246,11 @@ export interface ServerSystem {
    * kernel would. Otherwise it accepts them from the spawn on, and resets those that the member refuses.
    */
   isListening?(id: EndpointId): Promise<boolean>
+  /**
+   * Returns a tool that must succeed after each start of the member. It runs once `isReady` holds as it would after a restart, since the
+   * cluster may need the tool to become ready.
+   */
+  afterStart?(id: EndpointId): AfterStartTool | undefined
   /** Runs after each start of a member, once it is ready. */
   onReady?(id: EndpointId, start: StartInfo): Promise<void>
   /** Runs once when all members are ready: creates tables, or waits for a leader or for replication. */

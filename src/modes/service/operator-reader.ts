@@ -51,7 +51,7 @@ function booleanOf(field: Field, expected: string): boolean | null {
   return word === 'true' || word === 'false' ? word === 'true' : null
 }
 
-function readAction(field: Field, scope: Scope, furtherKeys: readonly string[]): ActionSpec {
+export function readAction(field: Field, scope: Scope, furtherKeys: readonly string[]): ActionSpec {
   if (!field.hasKeys) return { command: readCommand(field, scope), withinMs: DEFAULT_WITHIN_MS }
   const optional = optionalKeys(field.map(EXPECTED, ['run', 'within', ...furtherKeys]))
   return {

@@ -1,7 +1,7 @@
 /** Reads the keys of a service file that describe nodes: at the top level, or for each entry of `roles`. */
 
 import { excerpt, type Field } from '../../util/yaml-reader.ts'
-import { readOperator } from './operator-reader.ts'
+import { readAction, readOperator } from './operator-reader.ts'
 import { DEFAULT_WITHIN_MS, readAwaitedProbe, readProbe } from './probe-reader.ts'
 import {
   type AwaitedProbe,
@@ -25,7 +25,7 @@ import { optionalKeys, readInteger, readPorts, readWithin, readWords } from './v
 
 /** The keys that a role takes from the top level unless it has its own. */
 const INHERITED_KEYS = [
-  ...['ports', 'peers', 'members', 'start', 'install', 'env', 'files', 'init'],
+  ...['ports', 'peers', 'members', 'start', 'install', 'env', 'files', 'init', 'after-start'],
   ...['ready', 'health', 'leader', 'leaders', 'settled', 'promote', 'switchover', 'actions', 'leave', 'join'],
 ]
 export const NODE_KEYS = ['nodes', 'setup', ...INHERITED_KEYS]
@@ -140,6 +140,7 @@ function readRole(
   const peers = optional('peers', (field) => readList(field, entry, '"{front}:{port.peer}"'))
   const members = optional('members', (field) => readList(field, entry, '"{name}={front}:{port.peer}"'))
   const install = optional('install', (field) => excerpt(field.text('the command that installs the server'), 200))
+  const afterStart = optional('after-start', (field) => readAction(field, node, []))
   const role: RoleSpec = {
     nodes: optional('nodes', (field) => readInteger(field, 1, MAX_SERVICE_NODES)) ?? defaultNodes,
     ports,
@@ -154,6 +155,7 @@ function readRole(
     env: optional('env', (field) => readEnvironment(field, node)) ?? {},
     files: optional('files', (field) => readFiles(field, node)) ?? {},
     init: optional('init', command),
+    ...(afterStart !== null && { afterStart }),
     ...readSetup(fields.get('setup'), node),
     promote: optional('promote', command),
     switchover: optional('switchover', (field) =>

@@ -72,6 +72,8 @@ export interface RoleSpec {
   readonly files: Readonly<Record<string, string>>
   /** Runs once for each empty data folder, after `files` are written. */
   readonly init: CommandTemplate | null
+  /** Runs after each start of a node's server. The node counts as started only once it has succeeded. */
+  readonly afterStart?: ActionSpec
   /** Runs once, for the first node, when all nodes of a new cluster are ready. */
   readonly setup: CommandTemplate | null
   /** The time limit of `setup`. Default: that of every tool. */

@@ -24,6 +24,7 @@ export function findServicePrograms(
   const servers = fixedNamesOf(roles.map(({ start }) => start))
   const tools = fixedNamesOf([
     ...roles.flatMap(({ init, setup, promote, switchover = null }) => [init, setup, promote, switchover]),
+    ...roles.map(({ afterStart }) => afterStart?.command ?? null),
     ...roles.flatMap(operatorCommandsOf),
     ...probes.map((probe) => (probe?.kind === 'run' ? probe.command : null)),
     spec.setup,

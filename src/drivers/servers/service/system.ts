@@ -161,6 +161,11 @@ export function createServiceSystem(host: ServerHost): ServerSystem {
     command: (id) => templates.nodeCommand(templates.roleOf(id).start, id),
     ...(version !== undefined && { versionCommand: (id) => templates.nodeCommand(version, id) }),
 
+    afterStart(id) {
+      const { afterStart } = templates.roleOf(id)
+      return afterStart && { command: templates.nodeCommand(afterStart.command, id), timeoutMs: afterStart.withinMs }
+    },
+
     async isReady(id, { isClusterStart }) {
       if ((await probes.ask(templates.roleOf(id).ready, id)).holds) return true
       // The ready probe may need a quorum, which a node that restarts during a fault cannot have. An open client port is enough then.
