@@ -16,6 +16,7 @@ const PROGRAMS = {
   'redis-cluster.yaml': 'redis',
   'redis8.yaml': 'redis8',
   'valkey.yaml': 'valkey',
+  'vault.yaml': 'vault',
   'zookeeper.yaml': 'zookeeper',
 }
 
