@@ -1,14 +1,12 @@
 /** Finds out how long a service takes to react to a silent node, on a cluster of its own. */
 
-import { waitUntilReady } from '../../lab/context/cluster-readiness.ts'
 import { leadersOf, waitUntil } from '../../lab/context/cluster-roles.ts'
-import { Lab } from '../../lab/lab.ts'
 import { OtherSideWatch } from '../../lab/nemesis/auto/other-side-watch.ts'
 import type { Run } from '../../lab/run/run.ts'
 import type { RunOptions } from '../../lab/run/run-options.ts'
 import { commandParts, printCommand } from '../../language/command-parts.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
-import { EnvironmentFailure } from '../../util/io/environment-errors.ts'
+import { onOwnCluster } from '../own-cluster.ts'
 import { knowsLeaders, type Round } from './round.ts'
 import { requestTimeoutMs } from './round-distance.ts'
 import { measurementLoad } from './round-load.ts'
@@ -28,18 +26,11 @@ export interface Reaction {
   readonly afterMs: number
 }
 
-/** Resolves to null if nothing has reacted within the limit. Rejects with an environment failure if the service does not start or serve. */
+/** Resolves to null if nothing has reacted within the limit. Rejects as `onOwnCluster` does. */
 export async function measureFailover(options: RunOptions, round: Round, signal: AbortSignal): Promise<Reaction | null> {
   const timeoutMs = requestTimeoutMs(round, CLIENT_TIMEOUT_MS)
   const waitMs = waitSeconds(round) * 1000
-  const lab = await Lab.open({ ...options, realTime: true }, undefined, signal)
-  const execute = async (line: string): Promise<void> => {
-    const { status, text } = await lab.do(line, { signal })
-    if (status !== 'ok') throw new EnvironmentFailure(`"${line}" answered: ${text}`)
-  }
-  try {
-    const { run } = lab
-    await waitUntilReady(lab, signal)
+  return onOwnCluster(options, signal, async ({ run }, execute) => {
     await execute(measurementLoad(round, timeoutMs))
     await execute(`expect ${labSubject(run.mode, 'acked')} >= ${FIRST_SUCCESSES} within ${waitSeconds(round)}s`)
     const [leader] = await steadyLeaders(run, timeoutMs, waitMs, signal)
@@ -55,9 +46,7 @@ export async function measureFailover(options: RunOptions, round: Round, signal:
       await waitUntil(run, () => run.health.healthy, waitMs, signal)
     }
     return null
-  } finally {
-    await lab.close()
-  }
+  })
 }
 
 /** A leader that the lab learns of only after the cut would pass for a successor. */

@@ -1,5 +1,4 @@
 /** Settles the failover time before the rounds, and tells the user how long a round will take. */
-import { EnvironmentFailure, NodeDidNotStart } from '../../util/io/environment-errors.ts'
 import { formatDuration, formatRoughDuration } from '../../util/units.ts'
 import { type ChaosPlan, ownClusterOptions, type Print, withChoices } from '../plan.ts'
 import type { Reaction } from './failover-measurement.ts'
@@ -37,17 +36,16 @@ export async function withFailoverTime(plan: ChaosPlan, print: Print, signal: Ab
 
 async function measure(plan: ChaosPlan, print: Print, signal: AbortSignal): Promise<number | 'interrupted'> {
   const { MEASUREMENT_LIMIT_MS, measureFailover } = await import('./failover-measurement.ts')
+  const { clusterProblem } = await import('../own-cluster.ts')
   const options = ownClusterOptions(plan)
   const limit = formatDuration(MEASUREMENT_LIMIT_MS)
   print([`Measuring the failover time: one node is cut off until something reacts, for up to ${limit}.`])
-  const reaction = await measureFailover(options, roundAsGiven(plan.spec), signal).catch((error: unknown) => {
-    if (signal.aborted || error instanceof EnvironmentFailure || error instanceof NodeDidNotStart) return 'failed' as const
-    throw error
-  })
+  const reaction = await measureFailover(options, roundAsGiven(plan.spec), signal).catch((error: unknown) =>
+    signal.aborted ? null : clusterProblem(error),
+  )
   if (signal.aborted) return 'interrupted'
-  if (reaction === 'failed') {
-    // The first round meets the same problem, and reports it with its logs and exit code.
-    print([`The service did not start or serve, so the rounds assume ${limit}.`])
+  if (reaction !== null && 'why' in reaction) {
+    print([`The rounds assume ${limit}, since ${reaction.why}.`])
     return MEASUREMENT_LIMIT_MS
   }
   if (reaction === null) {

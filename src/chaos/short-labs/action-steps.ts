@@ -30,7 +30,7 @@ export interface ActionSteps {
   readonly peers: readonly string[]
   /** The commands that give the variables among these names their nodes. */
   readonly bindings: readonly string[]
-  /** The delay of the links between the nodes. */
+  /** The delay of the links between the nodes; 0 if they carry nothing. */
   readonly delayMs: number
   /** For an action with a second node: the steps that it has while these other calls of it run, which may block it halfway. */
   readonly transfers?: readonly { readonly beside: readonly ActArguments[]; readonly steps: ActionSteps['steps'] }[]

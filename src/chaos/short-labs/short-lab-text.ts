@@ -44,7 +44,7 @@ export function shortLabText(spec: RoundSpec, round: Round, lab: ShortLab): stri
     ...action.bindings.flatMap((binding) => preparing('the cluster has no leader with a follower', binding)),
     // Without this, a power cut might take what a server wrote at its first start.
     ...(fault.parts.some(({ kind }) => kind === 'powercut') ? ['disk all sync'] : []),
-    slowLinks(action.delayMs),
+    ...slowLinks(action.delayMs),
     // The wait for a step sees what follows the start of the last action.
     ...beside.map(inBackground),
     ...upToStep(action.call, step),
@@ -64,8 +64,8 @@ export function loadIsServed(round: Round): string {
   return `expect ${labSubject(round.mode, 'acked')} >= ${servedWithin(round, RECOVERY_SECONDS)} within ${waitSeconds(round)}s`
 }
 
-export function slowLinks(delayMs: number): string {
-  return `link all | all delay=${formatDuration(delayMs)}`
+export function slowLinks(delayMs: number): string[] {
+  return delayMs === 0 ? [] : [`link all | all delay=${formatDuration(delayMs)}`]
 }
 
 function upToStep(call: ActArguments, { command, afterMs }: ActionStep): string[] {

@@ -89,16 +89,14 @@ export class ShortLabs {
     const overlaps = this.#maxLabs > SHORT_LABS_PER_ROUND
     const discovery = { round, options: ownClusterOptions(this.#chaos), overlaps, signal: player.signal }
     const actions: ActionSteps[] = []
-    player.print(['', 'Running each action without faults, over slow links, to find its steps.'])
+    player.print(['', `Running each action without faults${round.nodes === 1 ? '' : ', over slow links,'} to find its steps.`])
     player.showProgress('finding the steps of the actions')
-    const isComplete = await discoverSteps(discovery, (found) => {
+    const problem = await discoverSteps(discovery, (found) => {
       if ('answer' in found) return this.#reportFailure(found)
       player.print(found.flatMap((action) => this.#stepLines(action)))
       actions.push(...found)
     })
-    // The first round meets the same problem, and reports it with its logs and exit code.
-    if (!isComplete && !player.signal.aborted)
-      this.#warn('undecided-short-labs', 'the service did not start or serve on a new cluster, so not every action got short labs')
+    if (problem !== null) this.#warn('undecided-short-labs', `not every action got short labs, since ${problem.why}`)
     // Each machine of a split run takes the faults in another order.
     const seed = `${this.#chaos.spec.seed}/${this.#chaos.shard?.part ?? 0}`
     return new ShortLabPlan(round, actions, seed, overlaps ? SHORT_LABS_PER_ROUND : null)

@@ -2,14 +2,13 @@
 import type { ServerLogLine } from '../../drivers/driver.ts'
 import { actLine, operatorOf } from '../../lab/commands/action-command.ts'
 import { busyKey } from '../../lab/commands/busy-keys.ts'
-import { waitUntilReady } from '../../lab/context/cluster-readiness.ts'
 import { leadersOf, waitUntil } from '../../lab/context/cluster-roles.ts'
-import { Lab } from '../../lab/lab.ts'
+import type { Lab } from '../../lab/lab.ts'
 import type { RunOptions } from '../../lab/run/run-options.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import { MAX_ACTION_NUMBER } from '../../protocol/mode-chaos.ts'
 import { seededRandom } from '../../protocol/random.ts'
-import { EnvironmentFailure, NodeDidNotStart } from '../../util/io/environment-errors.ts'
+import { type ClusterProblem, clusterProblem, type Execute, onOwnCluster } from '../own-cluster.ts'
 import { knowsLeaders, type Round } from '../rounds/round.ts'
 import { shortLabLoad } from '../rounds/round-load.ts'
 import type { ActArguments, ActionSteps, FailedAction } from './action-steps.ts'
@@ -60,13 +59,13 @@ interface Discovery extends DiscoveryOptions {
 /** One entry, or one for the leader and one for a follower. */
 export type Discovered = readonly ActionSteps[] | FailedAction
 
-/** Calls `onAction` for each action of the round in turn. Resolves to false if the service does not start or serve, or the signal aborts. */
-export async function discoverSteps(given: DiscoveryOptions, onAction: (found: Discovered) => void): Promise<boolean> {
+/** Calls `onAction` for each action of the round in turn. Resolves to the problem that ended it early, if any. An abort is none. */
+export async function discoverSteps(given: DiscoveryOptions, onAction: (found: Discovered) => void): Promise<ClusterProblem | null> {
   const { round, signal } = given
   try {
     // A control cluster shows what the servers log by themselves, such as a checkpoint some seconds after their start.
     await underLoad(given, async (control, execute) => {
-      await execute(slowLinks(slowLinkMsOf(round)))
+      for (const line of slowLinks(slowLinkMsOf(round))) await execute(line)
       const fromNs = control.run.clock.nowNs()
       const discovery = { ...given, usualLines: () => linesSince(control.run, fromNs) }
       for (const name of round.actions) {
@@ -76,42 +75,40 @@ export async function discoverSteps(given: DiscoveryOptions, onAction: (found: D
         onAction(whole)
       }
     })
-    return true
+    return null
   } catch (error) {
-    if (signal.aborted || error instanceof EnvironmentFailure || error instanceof NodeDidNotStart) return false
-    throw error
+    return signal.aborted ? null : clusterProblem(error)
   }
 }
 
-/** Starts a cluster with the load of a short lab, and closes it after the work. `execute` rejects if its command does not succeed. */
-async function underLoad<Result>(
+/** Starts a cluster with the load of a short lab, and closes it after the work. */
+function underLoad<Result>(
   { round, options, signal }: DiscoveryOptions,
-  work: (lab: Lab, execute: (line: string) => Promise<void>) => Promise<Result>,
+  work: (lab: Lab, execute: Execute) => Promise<Result>,
 ): Promise<Result> {
-  signal.throwIfAborted()
-  const lab = await Lab.open({ ...options, realTime: true }, undefined, signal)
-  const execute = async (line: string): Promise<void> => {
-    const { status, text } = await lab.do(line, { signal })
-    if (status !== 'ok') throw new EnvironmentFailure(`"${line}" answered: ${text}`)
-  }
-  try {
-    await waitUntilReady(lab, signal)
+  return onOwnCluster(options, signal, async (lab, execute) => {
     await execute(shortLabLoad(round))
     await execute(loadIsServed(round))
-    return await work(lab, execute)
-  } finally {
-    await lab.close()
-  }
+    return work(lab, execute)
+  })
 }
 
-function slowLinkMsOf({ choices: { failoverMs = Number.POSITIVE_INFINITY } }: Round): number {
-  return Math.min(SLOW_LINK_MS, Math.round(failoverMs / DELAYS_PER_FAILOVER))
+/** A single node has no link to another. */
+function slowLinkMsOf({ nodes, choices: { failoverMs = Number.POSITIVE_INFINITY } }: Round): number {
+  return nodes === 1 ? 0 : Math.min(SLOW_LINK_MS, Math.round(failoverMs / DELAYS_PER_FAILOVER))
+}
+
+/** A lab whose slow links carry nothing gets a warning, and so could never pass. */
+async function hasDelayedTraffic({ run: { network } }: Lab): Promise<boolean> {
+  // The call fetches the relay's counts.
+  await network.apply([])
+  return Object.values(network.touched()).some((counts) => Object.values(counts).some((count) => count > 0))
 }
 
 async function discoverAtAllPlaces(name: string, discovery: Discovery): Promise<Discovered> {
-  const { mode } = discovery.round
+  const { mode, nodes } = discovery.round
   const slowMs = slowLinkMsOf(discovery.round)
-  const hasOneLeader = knowsLeaders(mode) && mode.topology?.leaderLabels !== undefined
+  const hasOneLeader = nodes > 1 && knowsLeaders(mode) && mode.topology?.leaderLabels !== undefined
   const byRole: ActionSteps[] = []
   for (const place of hasOneLeader ? ([LEAD, FOLLOWER] as const) : []) {
     const found = await discoverAt({ name, place, delayMs: slowMs }, discovery)
@@ -151,7 +148,7 @@ async function withTransfers(actions: readonly ActionSteps[], discovery: Discove
 async function discoverAt(attempt: Omit<Attempt, 'source'>, discovery: Discovery): Promise<ActionSteps | FailedAction> {
   const logged = await onNewCluster({ ...attempt, source: 'log' }, discovery)
   // One of the steps is the end of the action's program.
-  if (!('steps' in logged) || logged.steps.length > MIN_LOG_STEPS) return logged
+  if (!('steps' in logged) || logged.steps.length > MIN_LOG_STEPS || logged.delayMs === 0) return logged
   const withTurns = await onNewCluster({ ...attempt, source: 'log and traffic' }, discovery)
   return 'steps' in withTurns && withTurns.steps.length > logged.steps.length ? withTurns : logged
 }
@@ -167,7 +164,7 @@ function onNewCluster(attempt: Attempt, discovery: Discovery): Promise<ActionSte
     const calls = given === undefined ? callsOf(lab, attempt, names, round) : [given.call]
     let failure: FailedAction = { name, tries: 0, command: `act ${name}`, answer: 'no such node has the action' }
     if (calls.length === 0 || names.size === 0) return failure
-    await execute(slowLinks(delayMs))
+    for (const line of slowLinks(delayMs)) await execute(line)
     const watch = await StepWatch.begin(run, { delayMs, source, names, usualLines, signal })
     const endMs = run.clock.nowMs() + TRIES_MS
     for (const call of calls) {
@@ -179,7 +176,9 @@ function onNewCluster(attempt: Attempt, discovery: Discovery): Promise<ActionSte
         const { steps, nodes } = await watch.stepsSince(beganNs, call.node)
         const named = round.mode.faults?.actionTraits?.[name]?.takesOther === true ? [call.node, call.other] : [call.node]
         const peers = [...names].flatMap(([id, peer]) => (able.includes(id) && !named.includes(peer) ? peer : []))
-        return { call, steps, nodes: [...new Set([...named, ...nodes])], peers, bindings: place === 'anywhere' ? [] : BINDINGS, delayMs }
+        const bindings = place === 'anywhere' ? [] : BINDINGS
+        const usedDelayMs = (await hasDelayedTraffic(lab)) ? delayMs : 0
+        return { call, steps, nodes: [...new Set([...named, ...nodes])], peers, bindings, delayMs: usedDelayMs }
       }
       failure = { name, tries: failure.tries + 1, command, answer: lab.run.credentials.mask(text) }
       if (run.clock.nowMs() > endMs || signal.aborted) break

@@ -35,9 +35,11 @@ const disconnect = (node: string): FaultPart => ({ kind: 'disconnect', command: 
 
 export function stepFaultsOf(round: Round, nodes: readonly string[]): StepFault[] {
   const { holdMs: longMs = 0 } = round
+  // The rounds can disconnect a single node from its clients, but a short lab disconnects it only from other nodes.
+  const isPossible = ({ kind }: FaultPart): boolean => allows(round, kind) && (kind !== 'disconnect' || round.nodes > 1)
   const faultOf = (parts: readonly FaultPart[], cost: number, holdMs = BRIEF_MS): StepFault[] => {
     const label = `${parts.map(({ command }) => command).join(', ')}${holdMs === BRIEF_MS ? '' : ` for ${formatDuration(holdMs)}`}`
-    return parts.every(({ kind }) => allows(round, kind)) ? [{ parts, holdMs, label, cost }] : []
+    return parts.every(isPossible) ? [{ parts, holdMs, label, cost }] : []
   }
   const single = nodes.flatMap((node) => [
     ...faultOf([restart(node)], COST.single).map((fault) => ({ ...fault, restarted: node })),

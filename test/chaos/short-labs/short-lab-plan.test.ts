@@ -38,6 +38,24 @@ function planned({ faults = ALL_KINDS, ofMode = mode, singlesFirst = 3, outcomeO
 }
 
 describe('the plan of the short labs', () => {
+  test('has no command for the links between the nodes if there is only one', () => {
+    const spec = {
+      mode,
+      settings: [{ name: 'nodes', value: '1' }],
+      checks: [],
+      seed: 1,
+      choices: { faults: ALL_KINDS.filter((kind) => kind !== 'partition') },
+    }
+    const round = roundAsGiven(spec)
+    const plan = new ShortLabPlan(round, [{ ...SINGLE, steps: [logged('copy')], nodes: ['n1'], peers: [], delayMs: 0 }], '1', 0)
+    const kinds = new Set()
+    for (let lab = plan.next(); lab !== null; lab = plan.next()) {
+      for (const { kind } of lab.fault.parts) kinds.add(kind)
+      expect(shortLabText(spec, round, lab)).not.toContain('|')
+    }
+    expect(kinds).toEqual(new Set(['kill', 'sleep', 'powercut']))
+  })
+
   test('plays each combination once, as a valid lab of at most 15 commands beside the pauses of its load', () => {
     const { labs, coverage, textOf } = planned()
     const texts = labs.map(textOf)
