@@ -6,6 +6,8 @@ import { signatureOf } from '../../protocol/fatal-line.ts'
 const SAME_STEP_NS = 10e6
 /** Words with a digit may be ids, counts or times. Quotes and brackets end the fields of structured logs, and `*` is a wildcard. */
 const VARIABLE_PART = /[^\s"{}[\](),=]*\d[^\s"{}[\](),]*|["{}[\]()*\t]/
+/** A name of several parts, such as `calm-red-fox`, is one word, since another run may have some of its parts by chance. */
+const WORD = /[^\s"{}[\](),=]+/g
 const MAX_PHRASE_CHARACTERS = 90
 const MIN_PHRASE_CHARACTERS = 4
 
@@ -19,6 +21,8 @@ export interface ObservedLogs {
   readonly usual: readonly ServerLogLine[]
   /** What they logged from the start of the action on, in order. */
   readonly during: readonly ServerLogLine[]
+  /** What they logged during the same action on another cluster. A step has only text that both runs have. Null in the first run. */
+  readonly otherRun: readonly ServerLogLine[] | null
   /** Removes secrets, which must not get into a lab file. */
   mask(text: string): string
 }
@@ -37,11 +41,14 @@ export function distinctLines({ usual, during }: Pick<ObservedLogs, 'usual' | 'd
 
 /** Returns the steps in the order of their times. */
 export function logStepsOf(logs: ObservedLogs): LogStep[] {
+  const findPhrases = phraseFinder(logs)
   const steps = [...Map.groupBy(distinctLines(logs), ({ node }) => node).values()]
     .flatMap(burstsOf)
-    .flatMap((burst) => stepOf(burst, logs) ?? [])
+    .flatMap((burst) => stepOf(burst, logs, findPhrases) ?? [])
   return steps.sort((a, b) => a.atNs - b.atNs)
 }
+
+type PhraseFinder = (line: string) => string[]
 
 type Burst = [ServerLogLine, ...ServerLogLine[]]
 
@@ -56,12 +63,22 @@ function burstsOf(lines: readonly ServerLogLine[]): Burst[] {
 }
 
 /** Takes the phrase with the most words, since that is most likely the message itself, and not a name or an id without digits. */
-function stepOf(burst: Burst, { usual, during, mask }: ObservedLogs): LogStep | null {
+function stepOf(burst: Burst, { usual, during }: ObservedLogs, findPhrases: PhraseFinder): LogStep | null {
   const [{ node, atNs }] = burst
   const earlier = [...usual, ...during.filter((line) => line.node === node && line.atNs < atNs)]
-  const phrases = burst.flatMap(({ text }) => phrasesOf(mask(text)).filter((phrase) => text.includes(phrase)))
+  const phrases = burst.flatMap(({ text }) => findPhrases(text).filter((phrase) => text.includes(phrase)))
   const phrase = phrases.sort((a, b) => wordCount(b) - wordCount(a)).find((one) => !earlier.some(({ text }) => text.includes(one)))
   return phrase === undefined ? null : { node, atNs, phrase }
+}
+
+/** A word that the other run lacks ends a phrase, as a number does. */
+function phraseFinder({ otherRun, mask }: ObservedLogs): PhraseFinder {
+  if (otherRun === null) return (line) => phrasesOf(mask(line))
+  const words = new Set(otherRun.flatMap(({ text }) => text.match(WORD) ?? []))
+  return (line) => {
+    const common = mask(line).replace(WORD, (word) => (words.has(word) ? word : '*'))
+    return phrasesOf(common).filter((phrase) => otherRun.some(({ text }) => text.includes(phrase)))
+  }
 }
 
 function phrasesOf(line: string): string[] {

@@ -1,4 +1,4 @@
-/** Runs an action without faults, over slow links, on a cluster of its own, and returns its steps. */
+/** Runs an action without faults, over slow links, on clusters of its own, and returns its steps. */
 import type { ServerLogLine } from '../../drivers/driver.ts'
 import { actLine, operatorOf } from '../../lab/commands/action-command.ts'
 import { busyKey } from '../../lab/commands/busy-keys.ts'
@@ -42,6 +42,12 @@ interface Attempt {
   readonly source: StepSource
   /** The only arguments to try, and the calls that begin with them. */
   readonly given?: { readonly call: ActArguments; readonly beside: readonly ActArguments[] }
+}
+
+interface WatchedAction {
+  readonly action: ActionSteps
+  /** What the nodes logged from its start on. */
+  readonly lines: readonly ServerLogLine[]
 }
 
 export interface DiscoveryOptions {
@@ -136,24 +142,38 @@ async function withTransfers(actions: readonly ActionSteps[], discovery: Discove
     const groups = discovery.overlaps && traits?.takesOther === true && traits.overlaps ? transfersBeside(action) : []
     const transfers = []
     for (const beside of groups) {
-      const found = await onNewCluster({ ...attempt, given: { call, beside } }, discovery)
-      transfers.push({ beside, steps: 'steps' in found ? found.steps : steps })
+      const found = await watchTwice({ ...attempt, given: { call, beside } }, discovery)
+      transfers.push({ beside, steps: 'action' in found ? found.action.steps : steps })
     }
     all.push(groups.length === 0 ? action : { ...action, transfers })
   }
   return all
 }
 
-/** The traffic of the load hides that of the action, so a quiet server gets a second cluster, on which the load pauses. */
+/** The traffic of the load hides that of the action, so a quiet server gets a further cluster, on which the load pauses. */
 async function discoverAt(attempt: Omit<Attempt, 'source'>, discovery: Discovery): Promise<ActionSteps | FailedAction> {
-  const logged = await onNewCluster({ ...attempt, source: 'log' }, discovery)
+  const logged = await watchTwice({ ...attempt, source: 'log' }, discovery)
+  if ('answer' in logged) return logged
+  const { action, lines } = logged
   // One of the steps is the end of the action's program.
-  if (!('steps' in logged) || logged.steps.length > MIN_LOG_STEPS || logged.delayMs === 0) return logged
-  const withTurns = await onNewCluster({ ...attempt, source: 'log and traffic' }, discovery)
-  return 'steps' in withTurns && withTurns.steps.length > logged.steps.length ? withTurns : logged
+  if (action.steps.length > MIN_LOG_STEPS || action.delayMs === 0) return action
+  const withTurns = await onNewCluster({ ...attempt, source: 'log and traffic' }, lines, discovery)
+  return 'action' in withTurns && withTurns.action.steps.length > action.steps.length ? withTurns.action : action
 }
 
-function onNewCluster(attempt: Attempt, discovery: Discovery): Promise<ActionSteps | FailedAction> {
+/** A second run shows which words of the log vary, such as a job's random name. If that run fails, the steps of the first must do. */
+async function watchTwice(attempt: Attempt, discovery: Discovery): Promise<WatchedAction | FailedAction> {
+  const first = await onNewCluster(attempt, null, discovery)
+  if ('answer' in first || first.lines.length === 0 || first.action.steps.every(({ command }) => command === null)) return first
+  const second = await onNewCluster(attempt, first.lines, discovery)
+  return 'answer' in second ? first : second
+}
+
+function onNewCluster(
+  attempt: Attempt,
+  otherRun: readonly ServerLogLine[] | null,
+  discovery: Discovery,
+): Promise<WatchedAction | FailedAction> {
   const { name, place, delayMs, source, given } = attempt
   const { round, usualLines, signal } = discovery
   return underLoad(discovery, async (lab, execute) => {
@@ -165,7 +185,7 @@ function onNewCluster(attempt: Attempt, discovery: Discovery): Promise<ActionSte
     let failure: FailedAction = { name, tries: 0, command: `act ${name}`, answer: 'no such node has the action' }
     if (calls.length === 0 || names.size === 0) return failure
     for (const line of slowLinks(delayMs)) await execute(line)
-    const watch = await StepWatch.begin(run, { delayMs, source, names, usualLines, signal })
+    const watch = await StepWatch.begin(run, { delayMs, source, names, usualLines, otherRun, signal })
     const endMs = run.clock.nowMs() + TRIES_MS
     for (const call of calls) {
       const command = actLine(call, call.key)
@@ -178,7 +198,8 @@ function onNewCluster(attempt: Attempt, discovery: Discovery): Promise<ActionSte
         const peers = [...names].flatMap(([id, peer]) => (able.includes(id) && !named.includes(peer) ? peer : []))
         const bindings = place === 'anywhere' ? [] : BINDINGS
         const usedDelayMs = (await hasDelayedTraffic(lab)) ? delayMs : 0
-        return { call, steps, nodes: [...new Set([...named, ...nodes])], peers, bindings, delayMs: usedDelayMs }
+        const action = { call, steps, nodes: [...new Set([...named, ...nodes])], peers, bindings, delayMs: usedDelayMs }
+        return { action, lines: linesSince(run, beganNs) }
       }
       failure = { name, tries: failure.tries + 1, command, answer: lab.run.credentials.mask(text) }
       if (run.clock.nowMs() > endMs || signal.aborted) break

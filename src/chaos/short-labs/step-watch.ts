@@ -28,6 +28,8 @@ interface WatchOptions {
   readonly names: ReadonlyMap<EndpointId, string>
   /** Returns what an older cluster has logged without any action, which includes the lines of background tasks. */
   usualLines(): readonly ServerLogLine[]
+  /** What the nodes logged during the same action on another cluster. Null if this is its first run. */
+  readonly otherRun: readonly ServerLogLine[] | null
   readonly signal: AbortSignal
 }
 
@@ -82,13 +84,12 @@ export class StepWatch {
 
   #logSteps(beganNs: number): TimedStep[] {
     const mask = (text: string): string => this.#run.credentials.mask(this.#run.driver.secrets?.mask(text) ?? text)
-    const steps = logStepsOf({ usual: this.#usualLines, during: linesSince(this.#run, beganNs), mask }).flatMap(
-      ({ node: id, atNs, phrase }) => {
-        const node = this.#options.names.get(id)
-        const label = `${node} ${quote(phrase)}`
-        return node === undefined ? [] : { command: `await log ${label}`, label, afterMs: (atNs - beganNs) / 1e6, atNs, node }
-      },
-    )
+    const logs = { usual: this.#usualLines, during: linesSince(this.#run, beganNs), otherRun: this.#options.otherRun, mask }
+    const steps = logStepsOf(logs).flatMap(({ node: id, atNs, phrase }) => {
+      const node = this.#options.names.get(id)
+      const label = `${node} ${quote(phrase)}`
+      return node === undefined ? [] : { command: `await log ${label}`, label, afterMs: (atNs - beganNs) / 1e6, atNs, node }
+    })
     return evenSample(steps, MAX_LOG_STEPS)
   }
 

@@ -4,8 +4,8 @@ import { logStepsOf } from '../../../src/chaos/short-labs/log-steps.ts'
 import { hasPattern } from '../../../src/util/line-pattern.ts'
 
 const line = (ms, text, node = 'n1') => ({ atNs: ms * 1e6, node, text })
-const phrases = (during, usual = [], mask = (text) => text) =>
-  logStepsOf({ usual, during, mask }).map(({ node, phrase }) => `${node} ${phrase}`)
+const phrases = (during, usual = [], mask = (text) => text, otherRun = null) =>
+  logStepsOf({ usual, during, otherRun, mask }).map(({ node, phrase }) => `${node} ${phrase}`)
 
 describe('the steps in a log', () => {
   test('leave out repetitions, usual lines, and lines that follow another at once', () => {
@@ -34,6 +34,23 @@ describe('the steps in a log', () => {
     expect(phrases(during)).toEqual(['n1 Replica set state transition', 'n1 operation: export, target_node_id', 'n1 state: paused'])
   })
 
+  test.each([
+    ['a field', (message, job) => JSON.stringify({ level: 'info', msg: message, job })],
+    ['a word of the message', (message, job) => `${job} ${message}`],
+    ['a pair', (message, job) => `msg="${message}" job=${job}`],
+  ])('hold no name that differs between two runs, as %s', (_, format) => {
+    const run = (job) => ['compaction begins', 'segments retired'].map((message, at) => line(100 * at, format(message, job)))
+    const [first, second] = [run('tame-wild-dark'), run('tame-wild-calm')]
+    expect(phrases(second).join()).toContain('tame')
+    expect(phrases(second, [], undefined, first)).toEqual(['n1 compaction begins', 'n1 segments retired'])
+  })
+
+  test('leave out a line that only one of two runs has', () => {
+    const first = [line(0, 'copy begins'), line(100, 'peer is slow'), line(200, 'copy is done')]
+    const second = [line(0, 'copy begins', 'n2'), line(100, 'copy is slow', 'n2'), line(200, 'copy is done', 'n2')]
+    expect(phrases(second, [], undefined, first)).toEqual(['n2 copy begins', 'n2 copy is done'])
+  })
+
   test('hold no secret', () => {
     const mask = (text) => text.replace('violet canyon', 'SECRET')
     expect(phrases([line(0, 'logged in with violet canyon (as admin)')], [], mask)).toEqual(['n1 as admin'])
@@ -45,7 +62,7 @@ describe('the steps in a log', () => {
     await fc.assert(
       fc.property(fc.array(text, { maxLength: 12 }), (texts) => {
         const during = texts.map((own, at) => line(100 * at, own))
-        for (const { phrase, atNs } of logStepsOf({ usual: [], during, mask: (own) => own }))
+        for (const { phrase, atNs } of logStepsOf({ usual: [], during, otherRun: during, mask: (own) => own }))
           expect(during.find((one) => hasPattern(one.text, phrase))?.atNs).toBe(atNs)
       }),
     )
