@@ -8,7 +8,7 @@ import { roundCommand, searchCommand } from './repeat-command.ts'
 import { followedBy, hunt, mayGoOn } from './rounds/hunt.ts'
 import { type RoundSpec, roundAsGiven } from './rounds/round.ts'
 import { withNeededSettings } from './rounds/round-lab.ts'
-import { withRecoveryAdvice } from './rounds/round-recovery.ts'
+import { withOneTimeNotes, withRecoveryAdvice } from './rounds/round-recovery.ts'
 import type { RoundSeries } from './rounds/round-series.ts'
 import { withTimeoutNotes } from './rounds/timeout-note.ts'
 import type { ShortLabs } from './short-labs/short-labs.ts'
@@ -59,7 +59,7 @@ export class ChaosRun {
 
   /** Adds what only chaos knows to the result of a round. */
   amend(round: SuiteResult): SuiteResult {
-    return withRecoveryAdvice(this.#warnIfNothingJudged(round), this.#options)
+    return withOneTimeNotes(withRecoveryAdvice(this.#warnIfNothingJudged(round), this.#options), this.#plan.spec)
   }
 
   commandOf({ seed, simulated }: Pick<SuiteResult, 'seed' | 'simulated'>): string {

@@ -362,8 +362,8 @@ export type InspectionCommand =
   | { readonly name: 'offset'; readonly first: SetExpr; readonly second: SetExpr }
   /** A null `topic` asks for the user's last request. */
   | { readonly name: 'why'; readonly topic: 'failed' | 'slowest' | 'election' | null }
-  /** A null `checker` runs the mode's default checks. */
-  | { readonly name: 'check'; readonly checker: string | null }
+  /** A null `checker` runs the mode's default checks. `except` are the actions that `actions-recover` leaves out. */
+  | { readonly name: 'check'; readonly checker: string | null; readonly except?: readonly string[] }
 
 export type AssertionCommand =
   | {

@@ -40,6 +40,7 @@ export interface LabNote extends Omit<LabWarning, 'code'> {
     | 'timer-not-outlasted'
     | 'unseen-timeouts'
     | 'recovery-time'
+    | 'one-time-action'
     | 'lengthened-timeouts'
 }
 

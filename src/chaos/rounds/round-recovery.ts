@@ -10,7 +10,7 @@ import { isOwnOperation } from '../../protocol/mode-commands.ts'
 import { RECOVERY_FAILOVERS, recoveryTimeOf } from '../../protocol/recovery-time.ts'
 import type { SuiteResult } from '../../report/result.ts'
 import type { LabNote } from '../../report/warning.ts'
-import type { Round } from './round.ts'
+import type { Round, RoundSpec } from './round.ts'
 import { distanceSeconds } from './round-distance.ts'
 
 export const RECOVERY_SECONDS = 30
@@ -54,7 +54,9 @@ export function withRecoveryAdvice(
 
 /** Returns the commands that demand that the round's actions still work. No fault may be in force. */
 export function actionRecoveryCommands(round: Round): string[] {
-  return recoveringActions(round).length === 0 ? [] : [`check ${ACTIONS_RECOVER}`]
+  if (recoveringActions(round).length === 0) return []
+  const except = round.oneTimeActions.length === 0 ? '' : ` except=${round.oneTimeActions.join(',')}`
+  return [`check ${ACTIONS_RECOVER}${except}`]
 }
 
 /** Returns how long those commands may wait for a stuck action. */
@@ -63,8 +65,9 @@ export function actionRecoverySeconds(round: Round): number {
   return Math.ceil((REFUSALS * Math.max(0, ...timesMs)) / 1000)
 }
 
-function recoveringActions({ mode, actions }: Round): ActionTraits[] {
-  return actions.flatMap((name) => mode.faults?.actionTraits?.[name] ?? []).filter((traits) => traits.mustRecover)
+function recoveringActions({ mode, actions, oneTimeActions }: Round): ActionTraits[] {
+  const repeatable = actions.filter((name) => !oneTimeActions.includes(name))
+  return repeatable.flatMap((name) => mode.faults?.actionTraits?.[name] ?? []).filter((traits) => traits.mustRecover)
 }
 
 export function recoverySeconds(round: Round): number {
@@ -91,4 +94,14 @@ export function mustRecover(mode: Mode): boolean {
 export function hasOwnRequests(mode: Mode): boolean {
   const used = Object.entries(mode.load?.mix ?? {}).filter(([, weight]) => weight > 0)
   return mode.load?.hasOwnWorkload === true || used.some(([f]) => isOwnOperation(mode, f))
+}
+
+/** A pass says nothing about the actions that the round did not demand again, so its result names them. */
+export function withOneTimeNotes(round: SuiteResult, { oneTimeActions = [] }: RoundSpec): SuiteResult {
+  const notes = oneTimeActions.map((name): LabNote => ({ code: 'one-time-action', message: describeOneTimeAction(name) }))
+  return notes.length === 0 ? round : { ...round, notes: [...(round.notes ?? []), ...notes] }
+}
+
+export function describeOneTimeAction(name: string): string {
+  return `"${name}" did not succeed again even without faults, so ${ACTIONS_RECOVER} leaves it out`
 }

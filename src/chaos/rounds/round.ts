@@ -38,6 +38,8 @@ export interface RoundSpec {
   readonly choices?: RoundChoices
   /** The kinds of fault that the user asks for, of those that the system gets only on request. */
   readonly survives?: readonly FaultKind[]
+  /** The actions that do not succeed again even without a fault. */
+  readonly oneTimeActions?: readonly string[]
 }
 
 export interface Round {
@@ -58,6 +60,7 @@ export interface Round {
   readonly statedRecoveryMs: number
   /** The operator's actions, which run during all faults. */
   readonly actions: readonly string[]
+  readonly oneTimeActions: readonly string[]
 }
 
 interface ClusterSetup {
@@ -68,7 +71,7 @@ interface ClusterSetup {
 
 /** Throws UsageError if a choice does not fit the system. */
 export function roundOf(
-  { seed, survives = [], choices: given }: RoundSpec,
+  { seed, survives = [], oneTimeActions = [], choices: given }: RoundSpec,
   { mode, settings, nodes }: ClusterSetup,
   random: Random,
 ): Round {
@@ -110,6 +113,7 @@ export function roundOf(
     holdMs,
     statedRecoveryMs: recoveryTimeOf(mode, settings, nodes).statedMs,
     actions,
+    oneTimeActions,
   }
 }
 

@@ -17,7 +17,12 @@ export async function chaosCommand(context: CliContext, flags: ChaosFlags): Prom
   checkWritable(reports)
   const output = context[reports.includes('-') ? 'stderr' : 'stdout']
   const print: Print = (lines) => printLines(output, lines)
-  const plan = await withStopSignal(context, (signal) => withFailoverTime(given, print, signal))
+  const plan = await withStopSignal(context, async (signal) => {
+    const timed = await withFailoverTime(given, print, signal)
+    if (timed === 'interrupted' || timed.rounds === 0 || timed.spec.mode.faults?.actions === undefined) return timed
+    const { withOneTimeActions } = await import('../../chaos/rounds/one-time-actions.ts')
+    return withOneTimeActions(timed, print, signal)
+  })
   if (plan === 'interrupted') return exit.interrupted
   const series = await RoundSeries.prepare(plan, print)
   const chaos = new ChaosRun(plan, series)

@@ -26,23 +26,51 @@ const OPT_OUT = 'If it may take longer or need not succeed again, give it "recov
 
 type Scope = Pick<CommandScope, 'run' | 'session' | 'signal'>
 
+interface Setback {
+  /** The action whose time has run out. Null if no action can be judged any more. */
+  readonly overdue: string | null
+  readonly verdict: Verdict
+}
+
 /** Runs the actions, so it changes the cluster. The verdict becomes a result of the run. */
-export async function checkActionRecovery(scope: Scope): Promise<Verdict> {
+export async function checkActionRecovery(scope: Scope, except: readonly string[] = []): Promise<Verdict> {
   const { run } = scope
-  const verdict = await judge(scope)
+  const verdict = await judge(scope, except)
   run.checked.set(ACTIONS_RECOVER, { atNs: run.clock.nowNs(), verdict })
   run.events.emit('check', undefined, { name: ACTIONS_RECOVER, verdict })
   return verdict
 }
 
-async function judge(scope: Scope): Promise<Verdict> {
-  const { run, signal } = scope
-  const trials = Object.entries(run.mode.faults?.actionTraits ?? {})
-    .flatMap(([name, traits]) => (traits.mustRecover ? new ActionTrial(run, name, traits) : []))
-    .filter(({ earlier }) => successesOf(earlier).length > 0)
+/** Tries the actions as the check does, and resolves to the names of all that did not succeed again in time. It records no verdict. */
+export async function actionsThatStayStuck(scope: Scope, except: readonly string[]): Promise<string[]> {
+  const setbacks = await Array.fromAsync(tryAgain(scope, dueTrials(scope.run, except)))
+  return setbacks.flatMap(({ overdue }) => overdue ?? [])
+}
+
+async function judge(scope: Scope, except: readonly string[]): Promise<Verdict> {
+  const { run } = scope
+  const trials = dueTrials(run, except)
   if (trials.length === 0) return passed(run, 'no action that must recover has succeeded yet, so none was run again', 1)
-  const fromNs = run.clock.nowNs()
   const undecided: Verdict[] = []
+  for await (const { overdue, verdict } of tryAgain(scope, trials)) {
+    if (overdue === null || verdict.verdict === 'invalid') return verdict
+    undecided.push(verdict)
+  }
+  if (undecided.length > 0) return nothingJudged(undecided.map(({ why }) => why).join('; '))
+  const tries = trials.flatMap((trial) => trial.tries).length
+  return passed(run, `${trials.map(({ name }) => name).join(', ')} succeeded again, in ${plural(tries, 'run')}`, tries)
+}
+
+function dueTrials(run: Run, except: readonly string[]): ActionTrial[] {
+  return Object.entries(run.mode.faults?.actionTraits ?? {})
+    .flatMap(([name, traits]) => (traits.mustRecover && !except.includes(name) ? new ActionTrial(run, name, traits) : []))
+    .filter(({ earlier }) => successesOf(earlier).length > 0)
+}
+
+/** Runs the actions until each has succeeded or is overdue. */
+async function* tryAgain(scope: Scope, trials: readonly ActionTrial[]): AsyncGenerator<Setback> {
+  const { run, signal } = scope
+  const fromNs = run.clock.nowNs()
   let open = trials
   let hasAnnounced = false
   await run.refresh()
@@ -53,13 +81,15 @@ async function judge(scope: Scope): Promise<Verdict> {
       if (request !== undefined) await runAction(run, request, signal)
     }
     const why = whyNoVerdict(run, signal) ?? whyNoNode(open)
-    if (why !== null) return nothingJudged(why)
+    if (why !== null) {
+      yield { overdue: null, verdict: nothingJudged(why) }
+      return
+    }
     open = open.filter(({ openNodes }) => openNodes.length > 0)
     for (const trial of open) {
       const verdict = await verdictIfOverdue(scope, trial, fromNs)
-      if (verdict?.verdict === 'invalid') return verdict
       if (verdict === null) continue
-      undecided.push(verdict)
+      yield { overdue: trial.name, verdict }
       open = open.filter((other) => other !== trial)
     }
     if (!open.some(({ hasEndedPass }) => hasEndedPass)) continue
@@ -68,9 +98,6 @@ async function judge(scope: Scope): Promise<Verdict> {
     await writeOnce(run, signal)
     await run.clock.delay(Math.min(PAUSE.maxMs, ...open.map(({ limitMs }) => PAUSE.shareOfLimit * limitMs)), signal)
   }
-  if (undecided.length > 0) return nothingJudged(undecided.map(({ why }) => why).join('; '))
-  const tries = trials.flatMap((trial) => trial.tries).length
-  return passed(run, `${trials.map(({ name }) => name).join(', ')} succeeded again, in ${plural(tries, 'run')}`, tries)
 }
 
 /**

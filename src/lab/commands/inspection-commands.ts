@@ -69,7 +69,7 @@ export async function executeInspection(scope: CommandScope, command: Inspection
     case 'why':
       return (await import('../why/why-command.ts')).executeWhy(scope.run, command.topic)
     case 'check':
-      return check(scope, command.checker)
+      return check(scope, command.checker, command.except)
     case 'report':
       return writeReport(scope)
   }
@@ -242,11 +242,11 @@ async function checksOfPlainCheck(run: CommandScope['run']): Promise<string[]> {
   return names.includes(TRANSACTIONS) && hasTransfer(run.history.settle()) ? [...names, 'total'] : names
 }
 
-async function check(scope: CommandScope, name: string | null): Promise<CommandOutcome> {
+async function check(scope: CommandScope, name: string | null, except: readonly string[] | undefined): Promise<CommandOutcome> {
   const { run } = scope
   const names = name === null ? await checksOfPlainCheck(run) : [name]
   if (names.length === 0) throw new Refusal(`${run.mode.name} mode has no checks`)
-  const verdicts = name === ACTIONS_RECOVER ? [{ name, verdict: await checkActionRecovery(scope) }] : await runChecks(run, names)
+  const verdicts = name === ACTIONS_RECOVER ? [{ name, verdict: await checkActionRecovery(scope, except) }] : await runChecks(run, names)
   for (const { name: each, verdict } of verdicts) warnIfVerdictStale(scope, each, verdict)
   // List violations first, so that the output begins with them.
   const worstFirst = (['invalid', 'unknown', 'valid'] as const).flatMap((word) =>

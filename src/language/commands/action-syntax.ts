@@ -1,6 +1,8 @@
 /** Syntax and help of `act`, which only a service file with `actions` has. */
+
 import type { Mode } from '../../protocol/mode.ts'
 import { MAX_ACTION_NUMBER } from '../../protocol/mode-chaos.ts'
+import { ACTIONS_RECOVER } from '../../protocol/mode-checks.ts'
 import { reject } from '../parser/parse-errors.ts'
 import { type CommandDefinition, inGroup } from './command-definition.ts'
 
@@ -44,4 +46,24 @@ export function whyUnknownAction({ name, faults }: Mode, wanted: readonly string
   if (unknown === undefined) return null
   const advice = known.length === 0 ? 'A service file names them under "actions"' : `It has ${known.join(', ')}`
   return `${name} has no action "${unknown}". ${advice}`
+}
+
+/** Gives `check` the option `except=` if the mode has actions. */
+export function withExceptedActions(command: CommandDefinition, mode: Mode): CommandDefinition {
+  if (command.name !== 'check' || (mode.faults?.actions ?? []).length === 0) return command
+  return {
+    ...command,
+    usage: [...command.usage, `check ${ACTIONS_RECOVER} except=ACTIONS`],
+    options: [{ name: 'except', kind: 'text', help: `the actions that ${ACTIONS_RECOVER} leaves out, separated by commas` }],
+    parse(cursor, inner) {
+      const { column } = cursor
+      const parsed = command.parse(cursor, inner)
+      const except = cursor.text('except')?.split(',')
+      if (except === undefined) return parsed
+      if (parsed.name !== 'check' || parsed.checker !== ACTIONS_RECOVER)
+        return reject(`except= is only for "check ${ACTIONS_RECOVER}"`, column)
+      const why = whyUnknownAction(mode, except)
+      return why === null ? { ...parsed, except } : reject(why, column)
+    },
+  }
 }

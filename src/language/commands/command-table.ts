@@ -1,7 +1,7 @@
 /** The table of all commands, shared by the parser, help, completion, lab files, line mode and the typed API. */
 
 import type { Mode } from '../../protocol/mode.ts'
-import { ACT_REFUSAL, actionCommands } from './action-syntax.ts'
+import { ACT_REFUSAL, actionCommands, withExceptedActions } from './action-syntax.ts'
 import { assertionCommands } from './assertion-syntax.ts'
 import { withStepAwaits } from './await-step-syntax.ts'
 import { disturbanceCommands, withModeLoadMix } from './clock-disk-chaos-load-syntax.ts'
@@ -89,7 +89,7 @@ function adaptCommands(mode: Mode): CommandDefinition[] {
   const commands = [
     ...withoutRefusedFaults([...common, ...tcpCommands], mode)
       .filter(({ name }) => runtimeFeatureRefusal(mode, name) === undefined)
-      .map((command) => withFreeName(command, mode)),
+      .map((command) => withFreeName(withExceptedActions(command, mode), mode)),
     ...lieCommands(mode),
     ...execCommands(mode),
     ...actionCommands(mode),

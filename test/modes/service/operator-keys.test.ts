@@ -62,3 +62,11 @@ test('a round checks its actions only if one must recover', () => {
   expect(commandsOf('actions: { a: [a] }')).toEqual(['check actions-recover'])
   expect(commandsOf('actions: { a: { run: [a], recovers: false } }')).toEqual([])
 })
+
+test('a round does not demand an action again that cannot be repeated without faults', () => {
+  const mode = modeOf('actions: { a: [a], b: [b], c: [c] }')
+  const commandsOf = (oneTimeActions) => actionRecoveryCommands(roundAsGiven({ mode, settings: [], checks: [], seed: 1, oneTimeActions }))
+  expect(commandsOf(['a', 'b', 'c'])).toEqual([])
+  expect(parseLine(commandsOf(['a', 'c'])[0], { mode }).command).toMatchObject({ checker: 'actions-recover', except: ['a', 'c'] })
+  for (const line of ['check except=a', 'check actions-recover except=d']) expect(parseLine(line, { mode }).ok).toBe(false)
+})

@@ -33,6 +33,15 @@ describe.runIf(process.platform === 'linux')('actions-recover', () => {
     expect(code, err).toBe(0)
   })
 
+  test('leaves out of a round the actions that succeed only once, also once at each node', { tags: 'deep', timeout: 900_000 }, async () => {
+    const actions = { upgrade: ['mkdir', '{dir}/upgraded'], migrate: ['mkdir', '{n1.dir}/migrated'], tidy: ['true'] }
+    const { dir, splitbrain } = operatedService({ actions })
+    const { code, err, suite } = await splitbrain('chaos --mode ./service.yaml --seed 1 --rounds 1 --short-labs 0 --faults kill')
+    expect([code, verdictOf(suite)], err).toEqual([0, 'valid'])
+    expect(readFileSync(resolve(dir, suite.file), 'utf8')).toContain(`${CHECK} except=upgrade,migrate\n`)
+    expect(suite.notes.filter((note) => note.code === 'one-time-action')).toHaveLength(2)
+  })
+
   test('has no verdict during a fault', async () => {
     const { code, err, suite } = await serviceWith('true').run(['act n1 tidy', 'isolate n2', CHECK])
     expect([code, verdictOf(suite)], err).toEqual([4, 'unknown'])
