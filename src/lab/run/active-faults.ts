@@ -27,9 +27,18 @@ function faultsOf(cluster: Cluster, { id, state, lie }: NodeView, lost: (id: End
     [state === 'live' && lost(id), 'lost its disk'],
     [lie !== undefined, `lies: ${lie}`],
   )
-  return [...process, ...describeClockFaults(cluster.clockOf(id)), ...describeDiskFaults(cluster.diskOf(id))].map(
-    (label) => `${id} ${label}`,
+  return [...process, ...describeClockFaults(cluster.clockOf(id)), ...describeDiskFaults(cluster.diskOf(id))].map((label) =>
+    faultLine(id, label),
   )
+}
+
+/** Returns the line that lists a process which is down, whether a fault or its own crash has ended it. */
+export function deadProcessLine(id: EndpointId): string {
+  return faultLine(id, 'dead' satisfies NodeView['state'])
+}
+
+function faultLine(id: EndpointId, label: string): string {
+  return `${id} ${label}`
 }
 
 export function describeClockFaults({ skewMs, drift }: ClockFault): readonly string[] {

@@ -4,10 +4,13 @@ import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { readRecording } from '../../../src/chaos/minimise/recording/recording.ts'
 import { failureSiteOf } from '../../../src/chaos/minimise/report/failure-site.ts'
+import { faultsInForce } from '../../../src/chaos/minimise/report/faults-in-force.ts'
 import { linesBeforeFailure } from '../../../src/chaos/minimise/report/log-excerpts.ts'
 import { readLogs } from '../../../src/chaos/minimise/report/node-logs.ts'
+import { otherFindings } from '../../../src/chaos/minimise/report/other-findings.ts'
 import { actionsIn } from '../../../src/chaos/minimise/report/recorded-actions.ts'
 import { originalLab, shrunkLab } from '../../../src/chaos/minimise/report/reported-lab.ts'
+import { TimeLineExcerpt } from '../../../src/chaos/minimise/report/time-line-excerpt.ts'
 import { writeReport } from '../../../src/chaos/minimise/report/write-report.ts'
 
 const RELEASES = join(import.meta.dirname, '../../fixtures/releases')
@@ -95,6 +98,47 @@ describe('the lines before a failure', () => {
     const polls = Array.from({ length: 100 }, (_, count) => `poll ${count}\n`).join('')
     expect(await linesAt(0, `cause\n${polls}`, [])).toEqual(['poll 99', 'poll 98', 'poll 97', expect.stringContaining('97'), 'cause'])
   })
+})
+
+describe('the faults in force', () => {
+  const sample = (seconds, ...faults) => at(seconds, 'cluster', { faults })
+  const crash = (seconds, node) => at(seconds, 'exit', { node, reason: 'crashed' })
+
+  test('lack the processes that have ended by themselves', () => {
+    const events = [sample(0), crash(1, 'n3'), at(2, 'fault'), crash(3, 'n1'), sample(4, 'n1 dead', 'n2 dead', 'n3 dead')]
+    expect(faultsInForce(events, 3 * SECOND)).toEqual(['n2 dead'])
+  })
+
+  test('have a process that was killed after an earlier crash', () => {
+    const events = [crash(1, 'n1'), sample(2, 'n1 dead'), sample(3), at(4, 'fault'), sample(5, 'n1 dead')]
+    expect(faultsInForce(events, 6 * SECOND)).toEqual(['n1 dead'])
+  })
+})
+
+test('the time line counts as left out only what preceded the failure', () => {
+  function countsAt(seconds) {
+    const faults = Array.from({ length: 30 }, (_, step) => ({ timeNs: (step + 1) * SECOND, source: 'lab', text: 'kill n1' }))
+    const timeLine = { faults, actions: [], requests: [{ timeNs: 0, source: 'c1', text: 'get k' }], others: [], logs: [] }
+    const excerpt = new TimeLineExcerpt({ timeLine, site: { momentsNs: [seconds * SECOND], nodes: [] }, words: [] })
+    return excerpt
+      .lines(100)
+      .join()
+      .match(/\d+ of \d+/g)
+  }
+  expect([countsAt(0), countsAt(5), countsAt(25)]).toEqual([null, null, ['5 of 25']])
+})
+
+test('a further finding has the lines that its node logged before it', async () => {
+  const runFolder = scratch()
+  mkdirSync(join(runFolder, 'nodes'))
+  writeFileSync(join(runFolder, 'nodes/n1.log'), 'all is well\n')
+  writeFileSync(join(runFolder, 'nodes/n2.log'), 'no key\nlater\n')
+  const samples = [at(9, 'sizes', { sizes: { n1: 12, n2: 7 } }), at(50, 'sizes', { sizes: { n1: 12, n2: 13 } })]
+  writeFileSync(join(runFolder, 'log-sizes.jsonl'), samples.map((one) => `${JSON.stringify(one)}\n`).join(''))
+  const others = [{ check: 'new', kind: null, why: 'n2 refuses', witness: [] }]
+  const record = { events: [at(10, 'check', { name: 'new' })], ids: IDS, actions: [] }
+  const { withLogs, details } = await otherFindings({ others, runFolder, recording: { mode: {}, result: null } }, record, (same) => same)
+  for (const { lines } of [withLogs, details[0]]) expect(lines.slice(1).map((line) => line.trim())).toEqual(['n2  no key'])
 })
 
 describe('a report', () => {

@@ -5,18 +5,11 @@
 
 import { checkers } from '../../../checkers/registry.ts'
 import { collectEvents } from '../../../events/stored/event-reader.ts'
-import {
-  errorsSection,
-  headlineSection,
-  othersSections,
-  proofSection,
-  stackSection,
-  stateSection,
-  systemSection,
-} from './evidence-sections.ts'
+import { errorsSection, headlineSection, proofSection, stackSection, stateSection, systemSection } from './evidence-sections.ts'
 import { failureSiteOf, type RunRecord } from './failure-site.ts'
 import type { Finding } from './finding.ts'
 import { readLogs } from './node-logs.ts'
+import { LINES_OF_OTHERS, otherFindings } from './other-findings.ts'
 import { actionsIn, hasWord } from './recorded-actions.ts'
 import { commandSection, filesSection, labSection } from './repeat-section.ts'
 import type { ReportFolder } from './report-folder.ts'
@@ -71,7 +64,8 @@ export async function bugReport(input: BugReportInput, finding: Finding, attache
   const system = systemSection(input, site, record.events, mask)
   const proofs = [proofSection(finding, mask), stateSection(record.events, mask)]
   const errors = errorsSection(lab, mask)
-  const [others, ...otherLogs] = await othersSections(input, maskerOf(input, input.runFolder, attached?.credentials))
+  const original = input.others.length === 0 || folder === input.runFolder ? record : await readRecord(input.runFolder)
+  const others = await otherFindings(input, original, maskerOf(input, input.runFolder, attached?.credentials))
   const command = commandSection(input, attached, mask)
 
   const evidence = [
@@ -81,7 +75,7 @@ export async function bugReport(input: BugReportInput, finding: Finding, attache
   const details = { path: DETAILS_FILE, content: '', note: 'the other sections of this text, in full' }
   const ofLab = attached?.files ?? [{ path: lab.file, content: labText, note: 'the lab, with masks for its secrets and local paths' }]
   const files = filesSection([details, ...ofLab, ...evidence], attached?.leftOut ?? [], mask)
-  const whole = [headline, system, stackSection(site.fatal, true, mask), ...proofs, errors, others, ...otherLogs, command, files]
+  const whole = [headline, system, stackSection(site.fatal, true, mask), ...proofs, errors, ...others.details, command, files]
 
   const opening = [
     ...['# A failure that Splitbrain found', ''],
@@ -101,7 +95,8 @@ export async function bugReport(input: BugReportInput, finding: Finding, attache
     room -= lines.length
     return lines
   }
-  const ofOthers = ifItFits(render(others, MAX_LINES.others))
+  const withLogs = ifItFits(render(others.withLogs, LINES_OF_OTHERS))
+  const ofOthers = withLogs.length > 0 ? withLogs : ifItFits(render(others.headlines, MAX_LINES.others))
   const shortLab = ifItFits(renderIfShort(labSection(labText)))
   const ofErrors = ifItFits(render(errors, MAX_LINES.errors))
   return {

@@ -2,17 +2,17 @@
 
 import { APP_SETTINGS } from '../../../application/app-spec.ts'
 import { formatVerdict } from '../../../checkers/explain/verdict-format.ts'
-import type { EventOf, LabEvent, MemberHosts } from '../../../events/event-types.ts'
+import type { LabEvent, MemberHosts } from '../../../events/event-types.ts'
 import { formatRuleState } from '../../../events/rule-state.ts'
-import { collectEvents } from '../../../events/stored/event-reader.ts'
 import { printCommand, withOptions } from '../../../language/command-parts.ts'
 import { packageVersion } from '../../../package.ts'
 import type { RuleStateRow } from '../../../protocol/display-types.ts'
-import { type FatalLine, fatalLineOf } from '../../../protocol/fatal-line.ts'
+import type { FatalLine } from '../../../protocol/fatal-line.ts'
 import { PASS_ENV } from '../../../protocol/program-environment.ts'
 import { sharedSetting } from '../../../report/sharing/foreign-commands.ts'
 import { plural } from '../../../util/plural.ts'
-import { type FailureSite, fatalLineIn, formatSeconds } from './failure-site.ts'
+import { type FailureSite, formatSeconds } from './failure-site.ts'
+import { faultsInForce } from './faults-in-force.ts'
 import type { Finding } from './finding.ts'
 import { stackOf } from './log-excerpts.ts'
 import { filledLines, type Section } from './report-section.ts'
@@ -48,7 +48,7 @@ export function systemSection({ recording, lab }: BugReportInput, site: FailureS
     ['evidence', [lab.isShrunk ? `from one ${run} of the shrunk lab` : 'from the original run']],
     ...lab.trials.map(([name, text]) => [name, [text]] as const),
     ['trigger', triggersOf(lab)],
-    ['faults', faultsInForce(events, site.momentsNs[0])],
+    ['faults', faultsRow(events, site.momentsNs[0])],
     [
       'settings',
       Object.entries(stated).map(([name, value]) => `${name}=${isOfApplication(name) ? sharedSetting(name, value ?? '') : value}`),
@@ -73,13 +73,11 @@ function triggersOf({ script: { steps } }: ReportedLab): string[] {
   })
 }
 
-function faultsInForce(events: readonly LabEvent[], atNs: number): string[] {
-  // The last sample before the failure may precede the last fault.
-  const changedNs = events.findLast(({ type, time }) => (type === 'fault' || type === 'undone') && time <= atNs)?.time ?? 0
-  const samples = events.filter(({ type, time }) => type === 'cluster' && time >= changedNs) as EventOf<'cluster'>[]
-  const sample = samples.findLast(({ time }) => time <= atNs) ?? samples[0]
-  const [first = 'none', ...rest] = sample?.faults ?? []
-  return sample === undefined ? [] : [`in force at ${formatSeconds(atNs)}: ${first}`, ...rest]
+function faultsRow(events: readonly LabEvent[], atNs: number): string[] {
+  const faults = faultsInForce(events, atNs)
+  if (faults === null) return []
+  const [first = 'none', ...rest] = faults
+  return [`in force at ${formatSeconds(atNs)}: ${first}`, ...rest]
 }
 
 export function stackSection(fatal: FatalLine | undefined, isWhole: boolean, mask: Mask): Section {
@@ -109,15 +107,4 @@ export function stateSection(events: readonly LabEvent[], mask: Mask): Section {
 export function errorsSection({ result }: ReportedLab, mask: Mask): Section {
   const errors = (result.clientErrors ?? []).map(({ count, text }) => `${count} × ${text}`)
   return { heading: "The clients' errors", lines: maskedLines(errors, mask) }
-}
-
-/** Returns a list of the original run's other findings, and then the log of each that has one. */
-export async function othersSections({ others, runFolder }: BugReportInput, mask: Mask): Promise<[list: Section, ...logs: Section[]]> {
-  const isFatal = (event: LabEvent): boolean => fatalLineOf(event) !== undefined
-  const events = others.length === 0 ? [] : await collectEvents(runFolder, isFatal)
-  const headlines = others.map(({ check, why }) => `${check}: ${why}`)
-  return [
-    { heading: 'What else the original run had', lines: maskedLines(headlines, mask) },
-    ...others.map((other) => ({ ...stackSection(fatalLineIn(events, other), true, mask), heading: 'The log at another failure' })),
-  ]
 }

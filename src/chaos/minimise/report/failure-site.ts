@@ -46,7 +46,7 @@ export function failureSiteOf(violation: Violation, finding: Finding, record: Ru
   return known ?? { momentsNs: [endNs], nodes: named }
 }
 
-export function fatalLineIn(events: readonly LabEvent[], { kind }: Violation): FatalLine | undefined {
+function fatalLineIn(events: readonly LabEvent[], { kind }: Violation): FatalLine | undefined {
   const same = events.flatMap((event) => fatalLineOf(event) ?? []).filter(({ signature }) => signature === kind)
   // The last event of a line has the most of what followed it.
   return same.findLast(({ line }) => line === same[0]?.line)

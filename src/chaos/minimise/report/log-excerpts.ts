@@ -1,7 +1,9 @@
 /** Chooses the lines of a log that a bug report quotes: the last ones before the failure, and a crash's stack. */
 import { type FatalLine, signatureOf } from '../../../protocol/fatal-line.ts'
+import type { FailureSite } from './failure-site.ts'
 import type { LogLine, NodeLog } from './node-logs.ts'
 
+export const MAX_LOGS = 3
 /** Of more consecutive lines that differ only in times and numbers, only the last ones are quoted. */
 const MAX_SIMILAR_LINES = 3
 /** Bounds the search for lines that differ. */
@@ -10,6 +12,11 @@ const MAX_SEARCHED_LINES = 5_000
 const THREAD = /^\d+ \S+( \*)?$/
 /** After the stacks, these servers print statistics and a memory test. */
 const END_OF_STACKS = /^-+ (?:STACK TRACE DONE|REGISTERS|INFO OUTPUT) -+$/
+
+export function logsToQuote(logs: readonly NodeLog[], { nodes }: FailureSite): NodeLog[] {
+  const failing = nodes.flatMap((id) => logs.filter((log) => log.id === id))
+  return (failing.length === 0 ? logs : failing).slice(0, MAX_LOGS)
+}
 
 /** Returns the lines that precede the moments of the failure, the most wanted first. Their order in the log is `at`. */
 export function linesBeforeFailure(log: NodeLog, fatalLine: string | undefined): (LogLine & { readonly at: number })[] {

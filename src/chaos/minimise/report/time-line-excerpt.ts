@@ -2,13 +2,11 @@
 
 import { plural } from '../../../util/plural.ts'
 import type { FailureSite } from './failure-site.ts'
-import { linesBeforeFailure } from './log-excerpts.ts'
-import type { NodeLog } from './node-logs.ts'
+import { linesBeforeFailure, logsToQuote, MAX_LOGS } from './log-excerpts.ts'
 import { hasWord } from './recorded-actions.ts'
 import { MAX_LINE_CHARACTERS, render, type Section } from './report-section.ts'
 import { type Entry, formatEntries, logEntries, type TimeLine } from './time-line.ts'
 
-const MAX_LOGS = 3
 const LINES_OF_LOG = 30
 /** Of the lines for all logs, that of the node which is most likely to have failed may take this share. */
 const FIRST_LOG_SHARE = 0.6
@@ -33,7 +31,8 @@ export interface ExcerptInput {
 }
 
 export class TimeLineExcerpt {
-  readonly #timeLine: TimeLine
+  /** How many faults and actions precede the failure. */
+  readonly #earlier: { readonly faults: number; readonly actions: number }
   /** For faults, actions, requests and other events: the entries, the most wanted first. */
   readonly #kinds: readonly (readonly Entry[])[]
   readonly #logs: readonly { readonly id: string; readonly lines: ReturnType<typeof linesBeforeFailure> }[]
@@ -43,7 +42,8 @@ export class TimeLineExcerpt {
     const before = (entries: readonly Entry[]): Entry[] => lastBefore(entries, site.momentsNs)
     const ofWords = actions.filter(({ text }) => words.some((word) => hasWord(text, word)))
     const atNodes = actions.filter(({ action }) => action.nodes.some((id) => site.nodes.slice(0, MAX_LOGS).includes(id)))
-    this.#timeLine = timeLine
+    const countEarlier = (entries: readonly Entry[]): number => entries.filter(({ timeNs }) => timeNs <= Math.max(...site.momentsNs)).length
+    this.#earlier = { faults: countEarlier(faults), actions: countEarlier(actions) }
     this.#logs = logsToQuote(logs, site).map((log) => ({ id: log.id, lines: linesBeforeFailure(log, fatalLine).slice(0, LINES_OF_LOG) }))
     const most = this.#logs.length === 0 ? LINES_OF_KIND.alone : LINES_OF_KIND.withLogs
     this.#kinds = [before(faults), inTurns([ofWords, atNodes, actions].map(before)), before(requests), before(others)].map((entries) =>
@@ -89,18 +89,13 @@ export class TimeLineExcerpt {
   }
 
   #describeChoice([shownFaults = [], shownActions = []]: readonly (readonly Entry[])[]): string {
-    const { faults, actions } = this.#timeLine
+    const { faults, actions } = this.#earlier
     const leftOut = [
-      ...(shownActions.length < actions.length ? [`${actions.length - shownActions.length} of ${plural(actions.length, 'action')}`] : []),
-      ...(shownFaults.length < faults.length ? [`${faults.length - shownFaults.length} of ${faults.length} faults and repairs`] : []),
+      ...(shownActions.length < actions ? [`${actions - shownActions.length} of ${plural(actions, 'earlier action')}`] : []),
+      ...(shownFaults.length < faults ? [`${faults - shownFaults.length} of ${faults} earlier faults and repairs`] : []),
     ]
     return `These are the last lines before the failure.${leftOut.length === 0 ? '' : ` Left out are ${leftOut.join(', and ')}.`}`
   }
-}
-
-function logsToQuote(logs: readonly NodeLog[], { nodes }: FailureSite): NodeLog[] {
-  const failing = nodes.flatMap((id) => logs.filter((log) => log.id === id))
-  return (failing.length === 0 ? logs : failing).slice(0, MAX_LOGS)
 }
 
 /** Returns the entries that precede any of the moments, the nearest first. */
