@@ -1,6 +1,5 @@
 /** Builds a run's verdict table: a row per lab and a column per mode. A lab that ran in several modes also gets a row per checker. */
 
-import { exit } from '../util/exit-code-table.ts'
 import { plural } from '../util/plural.ts'
 import { closingVerdicts } from './closing-verdicts.ts'
 import { combineExitCodes, exitCodeLabel, exitOfSuite, suiteLabel } from './exit-codes.ts'
@@ -17,7 +16,7 @@ export interface VerdictTable {
 export interface VerdictLabRow {
   readonly file: string
   readonly title: string
-  /** The result by mode, such as `passed (2/2)` for repeated runs. Modes that did not run are absent. */
+  /** The result by mode, such as `failed (3 of 4)` if three of four runs failed. Modes that did not run are absent. */
   readonly result: Readonly<Record<string, string>>
   /** Each checker's verdict per mode, from the last repetition of the lab. Empty if the lab ran in only one mode. */
   readonly verdicts: readonly VerdictRow[]
@@ -129,6 +128,6 @@ export function resultCell(suites: readonly SuiteResult[]): string {
   if (first === undefined) return '–'
   if (suites.length === 1 || suites.every(({ skipped }) => skipped !== undefined)) return suiteLabel(first)
   const exits = suites.map(exitOfSuite)
-  const passed = exits.filter((code) => code === exit.passed).length
-  return `${exitCodeLabel(combineExitCodes(exits))} (${passed}/${suites.length})`
+  const worst = combineExitCodes(exits)
+  return `${exitCodeLabel(worst)} (${exits.filter((code) => code === worst).length} of ${suites.length})`
 }

@@ -125,7 +125,7 @@ describe('text output of a run', () => {
     expect(lines).toEqual([
       '',
       'lab           raft',
-      'labs/raft.md  failed (1/2)',
+      'labs/raft.md  failed (1 of 2)',
       '',
       'lab             raft              dynamo',
       'labs/bank.md    passed            time limit',
@@ -213,13 +213,18 @@ describe('a lab that ran in several modes', () => {
   it('the result of several rounds follows exit code precedence, not round order', () => {
     const unknown = suite({ checks: [check({ verdict: 'unknown', passed: false })] })
     const rounds = run(unknown, suite({ round: 2, cases: [failedBlock] }), suite({ round: 3 }))
-    expect(formatVerdictTable(rounds)).toContain('labs/raft.md  failed (1/3)')
+    expect(formatVerdictTable(rounds)).toContain('labs/raft.md  failed (1 of 3)')
+  })
+
+  it('the result of several rounds counts those that ended as it says', () => {
+    const failed = [2, 3, 4].map((round) => suite({ round, cases: [failedBlock] }))
+    expect(formatVerdictTable(run(suite(), ...failed))).toContain('labs/raft.md  failed (3 of 4)')
   })
 
   it('the final verdict overrides earlier ones, and the result counts rounds', () => {
     const again = run(raft, suite({ ...raft, round: 2, checks: [check({ verdict: 'unknown' })] }), dynamo)
     expect(formatVerdictTable(again)).toContain('  linearizable  unknown                   invalid')
-    expect(formatVerdictTable(again)).toContain('labs/cap.md     unknown (1/2)             passed')
+    expect(formatVerdictTable(again)).toContain('labs/cap.md     unknown (1 of 2)          passed')
   })
 })
 
