@@ -241,8 +241,6 @@ export interface Driver {
   settle?(signal: AbortSignal): Promise<string | null>
   /** Called before each verdict. Resolves to null if the faults have reached all traffic, as far as the driver can tell. */
   verdictCaveat?(): Promise<VerdictCaveat | null>
-  /** Called when the system has not served. Resolves to the reason if the lab itself may be the cause. */
-  outageCaveat?(): Promise<string | null>
   /** Lists all that lab time waits for. Only our own runtime has this member, and the next three. */
   awaitedProcesses?(): readonly AwaitedProcess[]
   /** For slow motion: see `UdpRelay`. */

@@ -29,7 +29,6 @@ import { executeStepCommand } from './commands/stopped-time/step-commands.ts'
 import { clientOfCommand, withTransactionNote } from './commands/transactions/open-transactions.ts'
 import { executeTransaction } from './commands/transactions/transaction-commands.ts'
 import type { CommandScope } from './context/command-context.ts'
-import { withOutageCaveat } from './expect/outage-caveat.ts'
 import { withStallExcuse } from './expect/stall-excuse.ts'
 import { executeChaos, executeLoad } from './nemesis/chaos-load-commands.ts'
 import { type CommandOutcome, ok, refused } from './run/command-outcome.ts'
@@ -37,7 +36,7 @@ import { type CommandOutcome, ok, refused } from './run/command-outcome.ts'
 export async function dispatchCommand(lab: LabPort, scope: CommandScope, command: ParsedCommand): Promise<CommandOutcome> {
   const startNs = scope.run.clock.nowNs()
   const outcome = await withTimeLimit(lab, scope, command, (limited) => execute(lab, limited, command))
-  const judged = await withStallExcuse(scope, command, await withOutageCaveat(scope, command, outcome), startNs)
+  const judged = await withStallExcuse(scope, command, outcome, startNs)
   return withPacketLossNote(scope, command, judged)
 }
 

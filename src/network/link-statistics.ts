@@ -6,6 +6,26 @@ export function touchCountsOf(links: readonly (readonly [name: string, link: Lin
   return Object.fromEntries(affected.map(([name, { touched }]) => [name, { ...touched }]))
 }
 
+/** Adds up counts by their names. */
+export function sumCounts<K extends string>(a: Readonly<Record<K, number>>, b: Readonly<Record<K, number>> | undefined): Record<K, number> {
+  const sums: Record<K, number> = { ...a }
+  for (const [name, count] of Object.entries(b ?? {}) as [K, number][]) sums[name] = (sums[name] ?? 0) + count
+  return sums
+}
+
+/** Returns the counters of a link between real servers, given those of its connections and of its datagrams. */
+export function withDatagrams(streams: LinkCounters, datagrams: LinkCounters | undefined): LinkCounters {
+  if (datagrams === undefined) return streams
+  return {
+    ...datagrams,
+    passed: streams.passed + datagrams.passed,
+    bytes: streams.bytes + datagrams.bytes,
+    held: streams.held + datagrams.held,
+    dropped: sumCounts(streams.dropped, datagrams.dropped),
+    datagrams: { passed: datagrams.passed, dropped: Object.values(datagrams.dropped).reduce((sum, count) => sum + count, 0) },
+  }
+}
+
 export class LinkStatistics {
   /** How many messages each rule has affected. A message on a link without faults changes none of them. */
   readonly touched: Record<FaultRule, number> = {

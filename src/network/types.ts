@@ -51,6 +51,11 @@ export function isRuleActive(rules: LinkRules, rule: FaultRule): boolean {
   return rule === 'delay' ? rules.delayMs + rules.jitterMs > 0 || rules.shape !== 'uniform' : Boolean(rules[rule])
 }
 
+/** Whether any fault is in force on the link. A distance is none. */
+export function isFaulty(rules: LinkRules): boolean {
+  return FAULT_RULES.some((rule) => isRuleActive(rules, rule))
+}
+
 export interface LinkUpdate {
   readonly from: EndpointId
   readonly to: EndpointId
@@ -69,6 +74,8 @@ export interface LinkCounters {
   readonly reordered: number
   readonly held: number
   readonly dropped: Readonly<Record<string, number>>
+  /** Between real servers: how many of `passed` and `dropped` were UDP datagrams. Absent if the link has had none. */
+  readonly datagrams?: { readonly passed: number; readonly dropped: number }
 }
 
 export type FateCounts = Readonly<Record<string, number>>

@@ -25,7 +25,7 @@ export async function checkTermination(lab: Lab, hasExcusedBug: boolean): Promis
     open: 0,
     passed: recovered.ok,
   }
-  const excuse = recovered.ok ? null : (excuseOfFailedRecovery(lab, hasExcusedBug) ?? (await doubtOfDriver(lab)))
+  const excuse = recovered.ok ? null : excuseOfFailedRecovery(lab, hasExcusedBug)
   if (excuse === null && recovered.isUnknown) return { ...result, verdict: 'unknown' }
   if (excuse === null) return TIMEOUT_CODES.includes(recovered.code) ? { ...result, why: describeTimeout(lab, recovered.text) } : result
   const why = `${recovered.text}; ${excuse.why}`
@@ -39,11 +39,6 @@ function describeTimeout({ run: { mode, settings, cluster } }: Lab, text: string
 interface Excuse {
   readonly why: string
   readonly isCertain: boolean
-}
-
-async function doubtOfDriver({ run }: Lab): Promise<Excuse | null> {
-  const why = (await run.driver.outageCaveat?.()) ?? null
-  return why === null ? null : { why, isCertain: false }
 }
 
 /**

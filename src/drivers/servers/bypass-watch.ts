@@ -13,6 +13,8 @@ export class BypassWatch {
   readonly #checkBypass: TcpRelay['checkBypass']
   readonly #warn: (text: string) => void
   #leak: VerdictCaveat | null = null
+  /** The latest check's suspect. */
+  #suspect: VerdictCaveat | null = null
   #blindSpot: VerdictCaveat | null = null
   #checks: Promise<void> = Promise.resolve()
   #pendingChecks = 0
@@ -26,7 +28,7 @@ export class BypassWatch {
   /** Checks now, and returns the gravest result of the run so far. */
   async look(): Promise<VerdictCaveat | null> {
     await this.#check(this.#timer !== null)
-    return this.#leak ?? this.#blindSpot
+    return this.#leak ?? this.#suspect ?? this.#blindSpot
   }
 
   /** From now on, checks throughout each network fault or distance, and then finds short connections too. */
@@ -61,8 +63,9 @@ export class BypassWatch {
   }
 
   #record(result: BypassResult): void {
+    this.#suspect = result.kind === 'suspect' ? bypassCaveat(result.reason) : null
     if (result.kind === 'leak') {
-      this.#leak = { voidsValid: true, text: `some traffic may have bypassed the network faults, because ${result.reason}` }
+      this.#leak = bypassCaveat(result.reason)
       this.#warn(`${result.reason}. No fault can stop such traffic, so a run with a network fault cannot get the verdict "valid"`)
     }
     if (result.kind === 'cannot-look')
@@ -71,4 +74,8 @@ export class BypassWatch {
         text: `the lab could not check that network faults apply to all traffic, because ${result.reason}`,
       }
   }
+}
+
+function bypassCaveat(reason: string): VerdictCaveat {
+  return { voidsValid: true, text: `some traffic may have bypassed the network faults, because ${reason}` }
 }

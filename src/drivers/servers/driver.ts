@@ -76,6 +76,7 @@ export async function openServerDriver(options: DriverOptions, createSystem: Cre
   let driver: ServerDriver | undefined
   const relay = await TcpRelay.open({
     seed: options.seed,
+    carriesDatagrams: system.mayBypassRelay === true,
     nowMs: () => options.clock.nowNs() / 1e6,
     onWarning: (text) => warn(host, text),
     observe: (to, connection, from) => driver?.observe(to, connection, from) ?? [],
@@ -287,7 +288,6 @@ export class ServerDriver implements Driver {
           filterOutput: (text) => host.secrets.maskAdded(text),
           log: this.#watchLog(id),
           mayExit: () => system.operator?.absent.get(id) === 'leaving',
-          explainTimeout: () => this.outageCaveat(),
           openFronts: () => relay.openFronts(id),
           checkFronts: () => relay.checkFronts(id),
           onPrepared: () => folders.provisioned.update(dataFolderOf(id)),
@@ -359,10 +359,6 @@ export class ServerDriver implements Driver {
     const storeFailures = this.otherStores.flatMap(({ failure }) => failure ?? [])
     const notes = [bypass?.text, ...storeFailures, deposed && text, this.packetLoss.failure].filter(Boolean)
     return notes.length === 0 ? null : { voidsValid: bypass?.voidsValid === true || storeFailures.length > 0, text: notes.join('; ') }
-  }
-
-  async outageCaveat(): Promise<string | null> {
-    return this.#system.mayBypassRelay === true ? this.network.findLostDatagrams() : null
   }
 
   async close(): Promise<void> {

@@ -46,8 +46,6 @@ export interface ServerProcessOptions {
   mayExit?(): boolean
   /** Completes "timed out waiting for …". */
   readyText?(): string
-  /** Resolves to a likely reason why the running server has not become ready, or to null. */
-  explainTimeout?(): Promise<string | null>
   /** Replaces the account of an exit that the lab did not cause. */
   explainExit?(exit: ProgramExit, isStarting: boolean): string
   readonly runner: ProgramRunner
@@ -214,8 +212,7 @@ export class ServerProcess extends SupervisedProcess implements NodeHandle {
     } catch (error) {
       if (aborted.aborted) throw aborted.reason
       if (error instanceof EnvironmentFailure || error instanceof NodeDidNotStart) throw error
-      const why = [messageOf(error), await this.#options.explainTimeout?.()].filter(Boolean).join('; ')
-      throw new NodeDidNotStart(id, withLogTail(why, this.#output()))
+      throw new NodeDidNotStart(id, withLogTail(messageOf(error), this.#output()))
     }
     this.state = 'live'
     this.#options.onStatus?.()

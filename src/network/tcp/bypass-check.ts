@@ -4,15 +4,15 @@
  */
 import type { EndpointId } from '../../protocol/machine.ts'
 import { systemReasonOf } from '../../util/io/environment-errors.ts'
+import type { DatagramBypass } from '../datagrams/datagram-bypass.ts'
 import type { RunAddresses } from './run-addresses.ts'
 import type { ShortConnections } from './short-connections.ts'
 import { type ProcessOf, readSocketOwners, type SocketOwners, socketInodes, type UnreadableMember } from './socket-owners.ts'
 import { connectionKey, formatAddress, readSocketTable, readTcpTraces, type SocketRow } from './socket-table.ts'
-import { findUdpReceivers } from './udp-sockets.ts'
 import { findUnixConnections, type NamedUnixSocket, readNamedUnixSockets } from './unix-sockets.ts'
 
-/** `reason` is a sentence for the user, without a final period. */
-export type BypassResult = { readonly kind: 'clean' } | { readonly kind: 'leak' | 'cannot-look'; readonly reason: string }
+/** `reason` is a sentence for the user, without a final period. A `suspect` counts as a leak unless a later check clears it. */
+export type BypassResult = { readonly kind: 'clean' } | { readonly kind: 'leak' | 'suspect' | 'cannot-look'; readonly reason: string }
 
 export interface SocketSnapshot extends SocketOwners {
   readonly rows: readonly SocketRow[]
@@ -23,8 +23,8 @@ export interface SocketSnapshot extends SocketOwners {
 export interface BypassOptions {
   /** The main process of each client program. A client must not bypass the relay either, but may listen where it likes. */
   readonly clients?: Iterable<ProcessOf>
-  /** Whether a socket that receives datagrams counts as a leak. The kernel does not tell who sends to it. */
-  readonly suspectsDatagrams?: boolean
+  /** Without it, no socket that receives datagrams counts. */
+  readonly datagrams?: DatagramBypass | undefined
   /** The members that are not ready yet. Their UDP sockets do not count: RabbitMQ, for one, has an unused one while it starts. */
   readonly starting?: readonly EndpointId[]
   readonly shortConnections?: ShortConnections
@@ -41,7 +41,7 @@ const IPV6_LOOPBACK = '0:0:0:0:0:0:0:1'
 export async function checkBypass(
   addresses: Addresses,
   pids: ReadonlyMap<EndpointId, number>,
-  { clients = new Map(), suspectsDatagrams = false, starting = [], shortConnections }: BypassOptions = {},
+  { clients = new Map(), datagrams, starting = [], shortConnections }: BypassOptions = {},
 ): Promise<BypassResult> {
   try {
     const startMs = Date.now()
@@ -60,8 +60,11 @@ export async function checkBypass(
     const short = shortConnections?.find({ startMs, open: [...first, ...open], closed, unix, byInode: members.byInode, pids }) ?? []
     if (tcp.kind === 'leak') return tcp
     const { leaks, doubt } = await findUnixConnections(unix, members.byInode)
-    const ofReady = udp.filter(({ inode }) => !starting.some((id) => members.byInode.get(inode) === id))
-    const all = [...leaks, ...(suspectsDatagrams ? findDatagramReceivers(ofReady, unix, members.byInode, addresses) : []), ...short]
+    const ofReady = udp.filter(({ inode }) => !labInodes.has(inode) && !starting.some((id) => members.byInode.get(inode) === id))
+    if (datagrams !== undefined) leaks.push(...datagrams.findLeaks(ofReady, members.byInode), ...findUnixReceivers(unix, members.byInode))
+    const all = [...leaks, ...short]
+    const suspects = datagrams?.findSuspects() ?? []
+    if (all.length === 0 && suspects.length > 0) return { kind: 'suspect', reason: listReasons(suspects) }
     return resultOf(all, tcp.kind === 'clean' ? doubt : tcp.reason)
   } catch (error) {
     return { kind: 'cannot-look', reason: `the list of connections in /proc cannot be read: ${systemReasonOf(error)}` }
@@ -135,16 +138,11 @@ export function judgeSockets({ rows, byInode, unreadable, labInodes }: SocketSna
 }
 
 /**
- * Returns a sentence for each socket at which a member can receive another's datagrams. A Unix socket with a file is left to
+ * Returns a sentence for each Unix socket at which a member can receive another's datagrams. One with a file is left to
  * `ShortConnections`, which can tell whether it is used.
  */
-export function findDatagramReceivers(
-  udp: readonly SocketRow[],
-  unix: readonly NamedUnixSocket[],
-  byInode: SocketOwners['byInode'],
-  addresses: Addresses,
-): string[] {
-  const receivers = findUdpReceivers(udp, byInode, addresses)
+export function findUnixReceivers(unix: readonly NamedUnixSocket[], byInode: SocketOwners['byInode']): string[] {
+  const receivers: string[] = []
   for (const { role, inode, name } of unix) {
     if (role === 'datagram' && CHOSEN_ABSTRACT_NAME.test(name) && byInode.has(inode))
       receivers.push(`${byInode.get(inode)} has the Unix socket ${name}`)
@@ -154,8 +152,12 @@ export function findDatagramReceivers(
 
 function resultOf(leaks: readonly string[], doubt: string | undefined): BypassResult {
   if (leaks.length === 0) return doubt === undefined ? { kind: 'clean' } : { kind: 'cannot-look', reason: doubt }
-  const more = leaks.length > MAX_LISTED_LEAKS ? `; and ${leaks.length - MAX_LISTED_LEAKS} more` : ''
-  return { kind: 'leak', reason: leaks.slice(0, MAX_LISTED_LEAKS).join('; ') + more }
+  return { kind: 'leak', reason: listReasons(leaks) }
+}
+
+function listReasons(reasons: readonly string[]): string {
+  const more = reasons.length > MAX_LISTED_LEAKS ? `; and ${reasons.length - MAX_LISTED_LEAKS} more` : ''
+  return reasons.slice(0, MAX_LISTED_LEAKS).join('; ') + more
 }
 
 /** Whether the address lies in another block 127.R.0.0/16 than this run's and the system's. Another lab's servers may share our user. */

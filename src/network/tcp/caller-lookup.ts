@@ -3,6 +3,13 @@ import type { EndpointId } from '../../protocol/machine.ts'
 import { type ProcessOf, readSocketOwners, socketInodes } from './socket-owners.ts'
 import { connectionKey, readSocketTable, type SocketAddress } from './socket-table.ts'
 
+/** Stands for a caller or sender that could not be identified. */
+export const UNKNOWN: EndpointId = '?'
+
+export function isBetweenEndpoints({ from, to }: { readonly from: EndpointId; readonly to: EndpointId }): boolean {
+  return from !== UNKNOWN && to !== UNKNOWN
+}
+
 /**
  * The kernel hands out its table in pieces, and may skip a row if other sockets close meanwhile. So a connection that is missing from it
  * is looked for this many times.

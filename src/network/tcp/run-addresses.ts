@@ -86,6 +86,11 @@ export class RunAddresses {
     return `${this.prefix}0.2`
   }
 
+  /** The address from which the relay passes on what `from` sends. A server that calls back to it must not get past the relay. */
+  source(from: EndpointId): string {
+    return this.#hosts.has(from) ? this.front(from) : this.clientSource
+  }
+
   /** Returns the member whose real or front address this is. */
   memberAt(address: string): EndpointId | undefined {
     return this.#members.get(address)

@@ -13,7 +13,7 @@ export class SegmentTrace {
 
   push(
     { from, to }: Pick<TraceRecord, 'from' | 'to'>,
-    type: SegmentType,
+    type: SegmentType | 'datagram',
     bytes: number,
     fate: string,
     arrivedMs: number,

@@ -51,13 +51,52 @@ export function readSocketOwners(pids: Iterable<ProcessOf>): SocketOwners {
   return { byInode, unreadable }
 }
 
+/** A member or client, and the descriptor by which one of its processes holds a socket. */
+export interface SocketHolder extends SocketDescriptor {
+  readonly id: EndpointId
+}
+
+interface SocketDescriptor {
+  /** The link in /proc. */
+  readonly path: string
+  readonly inode: number
+}
+
+/** Returns null if none of the programs holds the socket, as far as their descriptors can be read. */
+export function findSocketHolder(pids: Iterable<ProcessOf>, inode: number): SocketHolder | null {
+  for (const [id, root] of pids) {
+    for (const pid of withDescendants([root], MAX_MEMBER_PROCESSES)) {
+      try {
+        const descriptor = socketDescriptors(pid).find((each) => each.inode === inode)
+        if (descriptor !== undefined) return { id, ...descriptor }
+      } catch {
+        // The process has exited, or belongs to another user.
+      }
+    }
+  }
+  return null
+}
+
+export function stillHolds({ path, inode }: SocketHolder): boolean {
+  try {
+    return readlinkSync(path) === `socket:[${inode}]`
+  } catch {
+    return false
+  }
+}
+
 /** Returns the inodes of a process's sockets. Throws the system's error if its descriptors cannot be read. */
 export function socketInodes(pid: number | 'self'): number[] {
+  return socketDescriptors(pid).map(({ inode }) => inode)
+}
+
+function socketDescriptors(pid: number | 'self'): SocketDescriptor[] {
   const folder = procPath(`${pid}/fd`)
   return readdirSync(folder).flatMap((descriptor) => {
+    const path = `${folder}/${descriptor}`
     try {
-      const inode = /^socket:\[(\d+)\]$/.exec(readlinkSync(`${folder}/${descriptor}`))?.[1]
-      return inode === undefined ? [] : [Number(inode)]
+      const inode = /^socket:\[(\d+)\]$/.exec(readlinkSync(path))?.[1]
+      return inode === undefined ? [] : [{ path, inode: Number(inode) }]
     } catch (error) {
       // The descriptor was closed after the folder was listed.
       if ((error as NodeJS.ErrnoException).code === 'ENOENT') return []

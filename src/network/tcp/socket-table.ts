@@ -3,7 +3,7 @@ import { closeSync, openSync, readSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { endianness } from 'node:os'
 import { setImmediate as nextTurn } from 'node:timers/promises'
-import { procPath } from '../../util/io/procfs.ts'
+import { procPath, readProc } from '../../util/io/procfs.ts'
 
 export interface SocketAddress {
   /** Dotted IPv4, also for an IPv4 address on an IPv6 socket; otherwise the eight groups of an IPv6 address. */
@@ -53,6 +53,11 @@ const SLICE_MS = 10
 /** Rejects with the system's error if the table cannot be read. A UDP socket without a peer has the remote port 0. */
 export async function readSocketTable(protocol: 'tcp' | 'udp' = 'tcp', { isUrgent = false } = {}): Promise<SocketRow[]> {
   return parseSocketTable(await readTableText(protocol, isUrgent ? readInSlices : readInBackground))
+}
+
+/** Returns no rows if the table cannot be read. It is short, since UDP has no TIME_WAIT. */
+export function readUdpTableSync(): SocketRow[] {
+  return parseSocketTable([readProc('net/udp'), readProc('net/udp6')].join('\n'))
 }
 
 /** Returns the open TCP sockets and the closed connections from one reading of the table. */
@@ -127,6 +132,11 @@ export function parseSocketTable(text: string): SocketRow[] {
     uid: Number(uid),
     inode: Number(inode),
   }))
+}
+
+/** Whether a socket that is bound to this host receives on all addresses. */
+export function isWildcard(host: string): boolean {
+  return host === '0.0.0.0' || host === '0:0:0:0:0:0:0:0'
 }
 
 export function formatAddress({ host, port }: SocketAddress): string {

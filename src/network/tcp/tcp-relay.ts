@@ -1,5 +1,6 @@
 /**
  * Carries the TCP connections of real servers and their clients, and applies the fault plan to them. It runs in the lab's main thread.
+ * Its `DatagramRelay` does the same for UDP.
  *
  * A fault applies to a pair of endpoints, so the relay must know who is calling. It tries, in this order: the pair address that was called,
  * the caller's source address, and the socket's owner in /proc.
@@ -8,10 +9,12 @@
 import type { Socket } from 'node:net'
 import { Mutex } from 'async-mutex'
 import type { EndpointId } from '../../protocol/machine.ts'
+import { DatagramRelay } from '../datagrams/datagram-relay.ts'
 import type { DelaySample } from '../delay-sampler.ts'
-import { touchCountsOf } from '../link-statistics.ts'
+import { LinkStatistics, sumCounts, touchCountsOf, withDatagrams } from '../link-statistics.ts'
 import {
   type FateCounts,
+  isFaulty,
   type LinkUpdate,
   type Network,
   type NetworkReport,
@@ -20,7 +23,7 @@ import {
   type TraceRecord,
 } from '../types.ts'
 import { type BypassResult, checkBypass } from './bypass-check.ts'
-import { CallerLookup } from './caller-lookup.ts'
+import { CallerLookup, isBetweenEndpoints, UNKNOWN } from './caller-lookup.ts'
 import { type LinkUsage, measureUsage } from './link-usage.ts'
 import { PacketLoss } from './packet-loss.ts'
 import { RelayListener } from './relay-listener.ts'
@@ -33,15 +36,14 @@ import type { SocketAddress } from './socket-table.ts'
 import { endInOrder, reset } from './stream-direction.ts'
 import { StreamLink } from './stream-link.ts'
 import { TrafficTurns } from './traffic-turns.ts'
-import { findLostDatagrams } from './udp-sockets.ts'
 
-/** Stands for a caller that could not be identified. */
-const UNKNOWN: EndpointId = '?'
 /** Further connections are reset. With the queue limit of a connection, this bounds the relay's memory. */
 export const MAX_CONNECTIONS = 8_192
 
 export interface TcpRelayOptions {
   readonly seed: string
+  /** Whether the members' ports take UDP too. */
+  readonly carriesDatagrams?: boolean
   /** Returns milliseconds since the run began. */
   nowMs(): number
   /** Takes a sentence for the user when the relay holds an unknown caller, or has too many connections. */
@@ -80,6 +82,7 @@ export class TcpRelay implements Network {
   readonly #options: TcpRelayOptions
   readonly shortConnections: ShortConnections
   readonly packetLoss: PacketLoss
+  readonly #datagrams: DatagramRelay
   readonly #members = new Map<EndpointId, Member>()
   readonly #pids = new Map<EndpointId, number>()
   readonly #clientPids = new Set<ProcessOf>()
@@ -119,6 +122,14 @@ export class TcpRelay implements Network {
     this.#options = options
     this.shortConnections = new ShortConnections(addresses.clientSource)
     this.packetLoss = new PacketLoss(addresses.prefix, (text) => options.onWarning?.(text))
+    this.#datagrams = new DatagramRelay({
+      seed: options.seed,
+      addresses,
+      trace: this.#trace,
+      processes: { [Symbol.iterator]: () => [...this.#pids, ...this.#clientPids, ...this.#toolPids].values() },
+      nowMs: options.nowMs,
+      onWarning: (text) => options.onWarning?.(text),
+    })
   }
 
   /** Reserves the run's addresses. Rejects with EnvironmentFailure if there are none. */
@@ -153,7 +164,10 @@ export class TcpRelay implements Network {
   /** Tells the relay the member's main process, right after the spawn; null once it has exited. */
   setProcess(id: EndpointId, pid: number | null): void {
     if (pid === null) this.#pids.delete(id)
-    else this.#pids.set(id, pid)
+    else {
+      this.#pids.set(id, pid)
+      this.#datagrams.bypass.stopWatching(id)
+    }
   }
 
   /** Like `setProcess`, for the program of a client. */
@@ -187,11 +201,13 @@ export class TcpRelay implements Network {
    */
   openFronts(id: EndpointId): Promise<void> {
     this.#member(id).isOpen = true
+    this.#datagrams.noteStart(id)
     return this.#updateListenersOf(id)
   }
 
   /** Tests that the member's front can be opened, and leaves it as it was. */
   async checkFronts(id: EndpointId): Promise<void> {
+    this.#datagrams.noteStart(id)
     for (const listener of [...this.#listeners.values()].filter(({ from, to }) => from === null && to === id)) {
       await listener.setOpen(true)
       await this.#updateListener(listener)
@@ -201,6 +217,7 @@ export class TcpRelay implements Network {
   /** Refuses new connections to a member that is dying or dead. Its open connections end by themselves, behind their queued bytes. */
   closeFronts(id: EndpointId): Promise<void> {
     this.#member(id).isOpen = false
+    this.#datagrams.noteDeath(id)
     return this.#updateListenersOf(id).catch(this.#onFailure)
   }
 
@@ -276,14 +293,9 @@ export class TcpRelay implements Network {
     return checkBypass(this.addresses, this.#pids, {
       starting,
       clients: this.#clientPids,
-      suspectsDatagrams: this.#hasShapedTraffic && this.#members.size > 1,
+      datagrams: this.#hasShapedTraffic && this.#members.size > 1 ? this.#datagrams.bypass : undefined,
       ...(findsShortConnections && { shortConnections: this.shortConnections }),
     })
-  }
-
-  /** Resolves to the reason if the members seem to need UDP between them. */
-  async findLostDatagrams(): Promise<string | null> {
-    return this.#members.size > 1 ? findLostDatagrams(this.addresses, this.#pids) : null
   }
 
   async apply(updates: readonly LinkUpdate[]): Promise<number> {
@@ -292,20 +304,27 @@ export class TcpRelay implements Network {
       const { from, to, rules } = link
       if (rules.reset === true || this.packetLoss.drops(from, to) || this.packetLoss.drops(to, from)) link.countBlocked()
     }
-    this.#touched = touchCountsOf(this.#knownLinks())
+    const touched = { ...touchCountsOf(this.#knownLinks()) }
     this.packetLoss.setRules(updates)
     // Packets are dropped before the queues stop. A request that was acknowledged in between would never reach its user timeout.
     if (this.packetLoss.hasCallers) await this.#lossChanges.runExclusive(() => this.#updatePacketLoss())
     const nowMs = this.#options.nowMs()
     for (const { from, to, rules } of updates) this.#link(from, to).setRules(rules, nowMs)
+    this.#datagrams.apply(updates, nowMs)
+    for (const [name] of this.#knownLinks()) {
+      const ofDatagrams = this.#datagrams.touched()[name]
+      if (ofDatagrams !== undefined) touched[name] = sumCounts(ofDatagrams, touched[name])
+    }
+    this.#touched = touched
     this.#updateUnknownLinks()
     for (const connection of this.#connections) this.#updateConnection(connection)
     await this.#updateListeners(({ from }) => from !== null)
     const links = this.#knownLinks().map(([, link]) => link)
-    const isFaulty = links.some((link) => link.isCut || link.isSlowed || link.rules.reset === true)
+    const hasFault = links.some(({ rules }) => isFaulty(rules))
     const wasShaping = this.#isShaping
-    this.#isShaping = isFaulty || links.some(({ rules }) => rules.distanceMs > 0)
-    this.#hasHadFault ||= isFaulty
+    this.#isShaping = hasFault || links.some(({ rules }) => rules.distanceMs > 0)
+    if (hasFault && !this.#hasHadFault) this.#datagrams.bypass.noteFaultBegins()
+    this.#hasHadFault ||= hasFault
     this.#hasShapedTraffic ||= this.#isShaping
     if (this.#isShaping !== wasShaping) await this.#onShapingChange?.(this.#isShaping)
     return Math.round(nowMs * 1e6)
@@ -317,9 +336,10 @@ export class TcpRelay implements Network {
 
   async release(): Promise<FateCounts> {
     const passed = [...this.#connections].reduce((sum, { heldChunks }) => sum + heldChunks, 0)
+    const datagrams = this.#datagrams.release()
     const held = [...this.#links.values()].filter(({ rules }) => rules.hold)
     await this.apply(held.map(({ from, to, rules }) => ({ from, to, rules: { ...rules, hold: false } })))
-    return { passed }
+    return sumCounts({ passed }, datagrams)
   }
 
   closeConnections(as: readonly EndpointId[], bs: readonly EndpointId[]): number {
@@ -332,8 +352,17 @@ export class TcpRelay implements Network {
   }
 
   async report(): Promise<NetworkReport> {
-    const links = Object.fromEntries(this.#knownLinks().map(([name, link]) => [name, link.counters()]))
-    return { links, strangers: this.#unknownCallers, socketErrors: this.#socketErrors, kernelDrops: 0, stallMs: 0, receiveBufferBytes: 0 }
+    const datagrams = this.#datagrams.counters()
+    const streams = new Map(this.#knownLinks().map(([name, link]) => [name, link.counters()]))
+    for (const name of datagrams.keys()) streams.getOrInsert(name, new LinkStatistics().counters())
+    return {
+      links: Object.fromEntries([...streams].map(([name, counters]) => [name, withDatagrams(counters, datagrams.get(name))])),
+      strangers: this.#unknownCallers + this.#datagrams.strangers,
+      socketErrors: this.#socketErrors + this.#datagrams.socketErrors,
+      kernelDrops: 0,
+      stallMs: 0,
+      receiveBufferBytes: 0,
+    }
   }
 
   async delays(): Promise<Readonly<Record<string, readonly DelaySample[]>>> {
@@ -353,6 +382,7 @@ export class TcpRelay implements Network {
   /** Resets all connections, and frees the run's addresses. */
   async close(): Promise<void> {
     this.#isClosed = true
+    this.#datagrams.close()
     await this.packetLoss.close()
     await this.#updateListeners(() => true)
     for (const socket of this.#unidentified) reset(socket)
@@ -384,7 +414,9 @@ export class TcpRelay implements Network {
   }
 
   #addListeners(host: string, from: EndpointId | null, to: EndpointId): RelayListener[] {
-    return this.#member(to).ports.map((port) => this.#addListener({ host, port }, from, to, () => ({ to, port })))
+    const { ports } = this.#member(to)
+    if (this.#options.carriesDatagrams === true) for (const port of ports) this.#datagrams.listen({ host, port }, from, to)
+    return ports.map((port) => this.#addListener({ host, port }, from, to, () => ({ to, port })))
   }
 
   #addListener(address: SocketAddress, from: EndpointId | null, to: string, choose: () => Target): RelayListener {
@@ -461,8 +493,7 @@ export class TcpRelay implements Network {
   }
 
   #relay(socket: Socket, listener: RelayListener, from: EndpointId, { to, port }: Target): void {
-    // A server that takes a peer's address from the connection must learn the peer's front, or it would call back past the relay.
-    const source = this.#members.has(from) ? this.addresses.front(from) : this.addresses.clientSource
+    const source = this.addresses.source(from)
     const connection = new RelayedConnection(socket, {
       forward: this.#link(from, to),
       backward: this.#link(to, from),
@@ -496,8 +527,4 @@ export class TcpRelay implements Network {
       `the lab cannot tell which node or client is connecting to ${to}. It pauses such connections until no fault affects ${to}`,
     )
   }
-}
-
-function isBetweenEndpoints({ from, to }: { readonly from: EndpointId; readonly to: EndpointId }): boolean {
-  return from !== UNKNOWN && to !== UNKNOWN
 }

@@ -44,17 +44,6 @@ describe.runIf(process.platform === 'linux')('a service', LONG, () => {
     skipIfStalled(suite, context)
     expect([code, coverage.struck.damage >= 1], err).toEqual([expected, true])
   })
-
-  test('that listens for UDP gets no verdict on its outage, but the reason', async (context) => {
-    const lab = (nodes) =>
-      `---\nmode: ${join(ROOT, 'test/fixtures/journal/service.yaml')}\ngossip: udp\nnodes: ${nodes}\nchecks: none\n---\n~~~lab\n> load start\n> expect recovered within 1s\n~~~\n`
-    const cluster = await runBuilt(['run', '-'], lab(2))
-    expect([cluster.code, cluster.out.includes('UDP')], cluster.out).toEqual([4, true])
-    const alone = await runBuilt(['run', '-', '--json', '-'], lab(1))
-    expect(alone.out).not.toContain('has a UDP socket')
-    skipIfStalled(JSON.parse(alone.out).suites[0], context)
-    expect(alone.code, alone.err).toBe(1)
-  })
 })
 
 describe("Maelstrom's nodes", LONG, () => {

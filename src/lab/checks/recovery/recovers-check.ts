@@ -16,9 +16,7 @@ export async function checkRecovers(run: Run, isChaos: boolean): Promise<CheckRe
   if (run.recovery.failure === null) await awaitRecovery(run, demandsOf(run, isChaos), run.clock.nowNs())
   const { failure } = run.recovery
   if (failure === null) return []
-  const doubt = (await run.driver.outageCaveat?.()) ?? null
-  const verdict = doubt === null ? failure : { ...failure, verdict: 'unknown' as const, why: `${failure.why}; ${doubt}` }
-  return [{ name: RECOVERS_CHECK, ...verdict, passed: false }]
+  return [{ name: RECOVERS_CHECK, ...failure, passed: false }]
 }
 
 function demandsOf(run: Run, isChaos: boolean): readonly Demand[] {

@@ -36,7 +36,7 @@ export async function executeNetwork(scope: CommandScope, command: NetworkComman
       await inject(scope, linkFaultRecord('cut', [as, bs], text), cut, healOf(text))
       const stallsBoth = command.link.oneWay && run.mode.faults?.transport === 'tcp'
       return ok(
-        `cut ${text}${stallsBoth ? '; both directions stall, because TCP needs acknowledgements' : ''}; ${endingHint(scope, 'heal')}`,
+        `cut ${text}${stallsBoth ? '; TCP stalls in both directions, because it needs acknowledgements' : ''}; ${endingHint(scope, 'heal')}`,
       )
     }
     case 'disconnect': {
