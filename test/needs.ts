@@ -38,6 +38,8 @@ const FINDERS: Partial<Record<Program, () => boolean>> = {
   nats: () => isOnPath('nats-server'),
   galera: () => isOnPath('mariadbd') && isOnPath('rsync') && existsSync('/usr/lib/galera/libgalera_smm.so'),
   mongodb: () => isOnPath('mongod'),
+  nomad: () => isOnPath('nomad'),
+  vault: () => isOnPath('vault'),
   rabbitmq: () => isOnPath('rabbitmq-server') && existsSync(join(import.meta.dirname, '../examples/rabbitmq/node_modules')),
   zookeeper: () => existsSync('/usr/share/java/zookeeper.jar') && isOnPath('javac') && isOnPath('cc'),
   chromium: () => findChromium() !== undefined,

@@ -85,8 +85,11 @@ jobs:
         uses: mamba-org/setup-micromamba@v3
       - if: env.NEEDS_CONDA == 'true'
         run: |
-          mongodb=$(bash .ci/install-conda mongodb)
-          echo "PATH=$PATH:$mongodb" >> "$GITHUB_ENV"
+          for server in mongodb nomad vault; do
+            folder=$(bash .ci/install-conda "$server")
+            PATH="$PATH:$folder"
+          done
+          echo "PATH=$PATH" >> "$GITHUB_ENV"
           bash .ci/install-conda redis8
           bash .ci/install-conda valkey
       - run: bash .ci/install-servers --full ${{ matrix.part }} && npm ci

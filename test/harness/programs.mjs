@@ -10,6 +10,8 @@ export const INSTALL = {
   nats: 'apt install nats-server',
   galera: 'apt install mariadb-server',
   mongodb: 'PATH="$PATH:$(bash .ci/install-conda mongodb)"',
+  nomad: 'PATH="$PATH:$(bash .ci/install-conda nomad)"',
+  vault: 'PATH="$PATH:$(bash .ci/install-conda vault)"',
   redis8: 'bash .ci/install-conda redis8',
   valkey: 'bash .ci/install-conda valkey',
   rabbitmq: 'apt install rabbitmq-server && npm ci --prefix examples/rabbitmq',

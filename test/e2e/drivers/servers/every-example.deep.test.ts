@@ -12,6 +12,7 @@ const PROGRAMS = {
   'mongodb.yaml': 'mongodb',
   'nats-kv.yaml': 'nats',
   'nats.yaml': 'nats',
+  'nomad.yaml': 'nomad',
   'rabbitmq.yaml': 'rabbitmq',
   'redis-cluster.yaml': 'redis',
   'redis8.yaml': 'redis8',
