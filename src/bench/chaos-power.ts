@@ -7,6 +7,7 @@ import { searchSeedsAndGuided } from '../chaos/search/whole-search.ts'
 import { optionsFromSettings } from '../lab/run/options-from-settings.ts'
 import type { SettingChange } from '../language/command-ast.ts'
 import { loadMode } from '../modes/load-mode.ts'
+import { withSimulation } from '../modes/load-simulation.ts'
 import { modeTable } from '../modes/mode-table.ts'
 import { CLOCK_BUGS } from '../protocol/add-clock-bugs-to-mode.ts'
 import type { Mode, Settings } from '../protocol/mode.ts'
@@ -92,16 +93,17 @@ async function tryBugs(mode: Mode, fails: FailureTest): Promise<Trial[]> {
 async function searchFinds(mode: Mode, settings: readonly SettingChange[], bug: string): Promise<boolean> {
   const subject = await searchSubjectOf(mode, optionsFromSettings(mode, settings))
   const { signal } = new AbortController()
-  const { results, end, guided } = await searchSeedsAndGuided({ ...subject, bug, seed: SEED, jobs: 1, signal, onProgress: () => {} })
+  const { results, guided } = await searchSeedsAndGuided({ ...subject, bug, seed: SEED, jobs: 1, signal, onProgress: () => {} })
   const schedule = guided?.found?.schedule
+  const nodes = guided?.found?.nodes ?? subject.nodes
   if (schedule !== undefined) {
-    const control = new ScheduleRun({ mode: subject.mode, ...schedule })
+    const control = new ScheduleRun({ mode: await withSimulation(mode, { ...subject, nodes }), ...schedule })
     control.apply(schedule.choices)
     return control.judge() === null
   }
-  const seed = end === 'violation' ? results.at(-1)?.seed : guided?.found?.seed
+  const seed = (guided?.found ?? results.find(({ verdict }) => verdict === 'invalid'))?.seed
   if (seed === undefined) return false
-  const [control] = await runSeedList({ ...subject, firstSeed: seed }, [seed])
+  const [control] = await runSeedList({ ...subject, nodes, firstSeed: seed }, [seed])
   return control?.verdict !== 'invalid'
 }
 

@@ -14,20 +14,20 @@ import { simulate } from '../sim/simulate.ts'
 
 const port = parentPort
 assert(port !== null, 'the simulator worker runs in a worker thread')
-/** The mode and its simulation, loaded only once, since all jobs of a worker use the same mode. */
-let loaded: ReturnType<typeof withSimulation> | undefined
+/** All jobs of a worker have the same mode and settings, but the search of `chaos` varies the number of nodes. */
+let loaded: ReturnType<typeof loadMode> | undefined
+const simulatedByNodes = new Map<number | undefined, ReturnType<typeof withSimulation>>()
 /** After a failure the next seed is traced at once: if most seeds fail, running each of them twice would cost more than it saves. */
 let hasLastSeedFailed = false
-let search: Search | undefined
+const searches = new Map<number, Search>()
 port.on('message', async (job: SeedJob | SearchJob) => {
   const { mode: handle, bug, overrides } = job
   loaded ??= loadMode(handle)
-    .then((found) => withSimulation(found, overrides))
-    .finally(tuneV8ForSeeds)
-  const mode = await loaded
+  const found = await loaded
+  const mode = await simulatedByNodes.getOrInsertComputed(overrides.nodes, () => withSimulation(found, overrides).finally(tuneV8ForSeeds))
   if ('searchSeed' in job) {
-    if (search === undefined) limitHeapGrowth()
-    if (search?.seed !== job.searchSeed) search = new Search(mode, bug, job.searchSeed, { repeatAll: job.repeatAll })
+    if (searches.size === 0) limitHeapGrowth()
+    const search = searches.getOrInsertComputed(job.searchSeed, (seed) => new Search(mode, bug, seed, { repeatAll: job.repeatAll }))
     const { forMs, untilWork = Number.POSITIVE_INFINITY } = job
     const endMs = performance.now() + forMs
     let finding: Finding | null

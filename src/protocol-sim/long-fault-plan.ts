@@ -56,7 +56,7 @@ export function longFaultKinds(program: Program): LongFaultRound['kind'][] {
 }
 
 /** A fault that ends soon after a timeout leaves some nodes that have noticed it, and some that have not. */
-function drawLengthUs(random: Random, timersUs: readonly number[], longestUs: number): number {
+export function drawLengthUs(random: Random, timersUs: readonly number[], longestUs: number): number {
   const us =
     timersUs.length > 0 && random.chance(0.7)
       ? random.pick(timersUs) * (1 + 2 * random.next() ** 2)

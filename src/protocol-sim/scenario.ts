@@ -2,11 +2,13 @@
 
 import { nodeIds } from '../protocol/endpoint-ids.ts'
 import type { MachineMode } from '../protocol/machine-mode.ts'
+import type { Settings } from '../protocol/mode.ts'
 import type { Faults } from '../protocol/public/types.ts'
 import { type Random, seededRandom } from '../protocol/random.ts'
 import { MS, SECOND } from '../protocol/time.ts'
 import type { FaultModel } from '../sim/fault-model.ts'
-import { DEFAULT_CLOCK_SPREAD_MS, type FaultName, type Scenario } from '../sim/runner/scenario.ts'
+import { DEFAULT_CLOCK_SPREAD_MS, defaultSettings, type FaultName, type Scenario } from '../sim/runner/scenario.ts'
+import type { SimOverrides } from '../sim/simulation.ts'
 import { FAULT_FREE_NETWORK, type NetworkProfile } from '../sim/world/network.ts'
 import type { Program } from '../user-protocol/resolved-definition.ts'
 import type { SeedConfiguration } from './configuration.ts'
@@ -84,15 +86,26 @@ const OPERATIONS_PER_SEED = 90
 /** Real clocks under NTP often show the same millisecond. So all clocks start equal in the seeds 7, 17, 27, and so on. */
 const EQUAL_CLOCKS = { firstSeed: 7, period: 10 }
 
+const SIZES = [3, 3, 3, 3, 4, 5, 5]
+
+function allowsSize(mode: MachineMode, { definition }: Program, settings: Settings, size: number): boolean {
+  return 'n' in definition.roles && definition.nodes === undefined && (mode.validateSettings?.(settings, size) ?? null) === null
+}
+
+/** See `Simulation.largerSize`. A protocol with `configure` has none, since its settings may suit only the sizes that it chooses. */
+export function findLargerSize(mode: MachineMode, program: Program, user: SimOverrides): number | undefined {
+  const size = program.nodeCount + 1
+  const isOpen = user.nodes === undefined && program.definition.configure === undefined
+  const settings = { ...defaultSettings(mode), ...user.settings }
+  return isOpen && SIZES.includes(size) && allowsSize(mode, program, settings, size) ? size : undefined
+}
+
 export function drawScenario(mode: MachineMode, program: Program, seed: number, configuration: SeedConfiguration): CustomScenario {
   const { size: fixedSize, settings, directed } = configuration
   const random = seededRandom(`${seed}/scenario`)
-  const { definition } = program
   const allowed = allowedFaults(program)
-  const drawnSize = Math.max(program.nodeCount, random.pick([3, 3, 3, 3, 4, 5, 5]))
-  const isFree =
-    'n' in definition.roles && definition.nodes === undefined && (mode.validateSettings?.(settings, drawnSize) ?? null) === null
-  const size = fixedSize ?? (isFree ? drawnSize : program.nodeCount)
+  const drawnSize = Math.max(program.nodeCount, random.pick(SIZES))
+  const size = fixedSize ?? (allowsSize(mode, program, settings, drawnSize) ? drawnSize : program.nodeCount)
   const pace = random.pick(PACES)
   const drawUs = ([low, high]: readonly [number, number]): number => random.between(low, high) * MS
   const faultPhaseUs = drawUs(pace.phase)

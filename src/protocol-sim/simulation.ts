@@ -46,6 +46,7 @@ import { drawLongFaults } from './long-fault-plan.ts'
 import { ObservedCluster, situationsOf, validVerdictSituation } from './observed-cluster.ts'
 import { mayWait, recoveryUs } from './operation-rules.ts'
 import { progressLimits } from './progress-limits.ts'
+import { drawAbsence, withManyKeys } from './rare-writes.ts'
 import { drawFailoverFaults, drawReadBacks, hasReadBackSeeds, hasReadBacks, withStaleMessages } from './read-back-plan.ts'
 import { type IdleTimes, NEVER_IDLE, RecoveryWait, type WaitLimits } from './recovery-wait.ts'
 import { evaluateRules } from './rule-statuses.ts'
@@ -55,6 +56,7 @@ import {
   DEFAULT_LONGEST_FAULT_US,
   drawScenario,
   faultModelOf,
+  findLargerSize,
   LONGEST_SHORT_PHASE_US,
   longestFaultUs,
 } from './scenario.ts'
@@ -81,6 +83,8 @@ export function simulationOf(mode: MachineMode, overrides: SimOverrides = {}): S
     hasCalmSeeds: overrides.scenario === undefined,
     hasIdleRecovery: true,
     hasReadBackSeeds: overrides.scenario === undefined && hasReadBackSeeds(program),
+    hasRareWriteSeeds: overrides.scenario === undefined && Object.values(program.operations).some(({ readOnly }) => readOnly !== true),
+    largerSize: findLargerSize(mode, program, overrides),
     rulesOf: ({ clients }) => ({
       always: [],
       atEnd:
@@ -167,7 +171,8 @@ class CustomSimTest implements SimTest {
     try {
       const drawn = drawScenario(mode, program, seed, isControl ? plain : configureSeed(mode, program, seed, user))
       const isCalm = changes.calm === true && drawn.directed === undefined
-      const usual = hasReadBacks(program, drawn) ? withStaleMessages(program, drawn) : drawn
+      const keyed = changes.rareWrites === true && drawn.directed === undefined ? withManyKeys(drawn) : drawn
+      const usual = hasReadBacks(program, drawn) ? withStaleMessages(program, drawn) : keyed
       this.scenario = { ...(isCalm ? calmScenario(program, drawn) : usual), ...changes, calm: isCalm }
       this.scriptedFaults = isControl
         ? []
@@ -304,11 +309,16 @@ class CustomSimTest implements SimTest {
 
   drawLongFaults(): LongFaultPlan | null {
     if (this.#control !== null) return null
-    const plan = this.#hasReadBacks
-      ? drawFailoverFaults(this.#program, this.scenario, this.#cluster)
-      : drawLongFaults(this.#program, this.scenario.seed, this.#cluster)
+    const plan = this.#planLongFaults()
     this.#hasLongFaults = plan !== null
     return plan
+  }
+
+  #planLongFaults(): LongFaultPlan | null {
+    const { seed, rareWrites } = this.scenario
+    if (this.#hasReadBacks) return drawFailoverFaults(this.#program, this.scenario, this.#cluster)
+    if (rareWrites === true) return drawAbsence(this.#program, seed, this.#cluster)
+    return drawLongFaults(this.#program, seed, this.#cluster)
   }
 
   scopeOf(longestFaultUs: number | null): SeedScope {

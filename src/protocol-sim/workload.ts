@@ -9,6 +9,7 @@ import { toModeRequest } from '../user-protocol/mode.ts'
 import { toHistoryEntry, toOp } from '../user-protocol/operations.ts'
 import type { Program } from '../user-protocol/resolved-definition.ts'
 import { drawRequest } from '../user-protocol/rules-and-workload.ts'
+import { RestingKeys } from './rare-writes.ts'
 import type { CustomScenario } from './scenario.ts'
 
 /** Matches the `unique` of a request, such as `c1-7`, with its client and its serial number. */
@@ -28,31 +29,47 @@ export class CustomWorkload implements Workload {
   readonly #serials = new Map<EndpointId, number>()
   readonly #results = new Map<EndpointId, Result>()
   readonly #lastSeen = new Map<string, string | null>()
+  readonly #restingKeys: RestingKeys | null
   #firstKey = ''
 
   constructor(program: Program, scenario: CustomScenario, nowUs: () => number) {
     this.#program = program
     this.#scenario = scenario
     this.#nowUs = nowUs
+    this.#restingKeys = scenario.rareWrites === true ? new RestingKeys(program, scenario.seed) : null
   }
 
   next(client: EndpointId, random: Random): ClientRequest {
     const { pinned, nodes, clients, calm } = this.#scenario
-    const request = calm === true ? this.#drawForOneKey(client, random) : this.draw(client, random)
+    const request = this.#drawForLoad(client, random)
     if (!random.chance(pinned)) return request
     const ownNode = calm === true ? nodes[clients.indexOf(client) % nodes.length] : undefined
     return { via: ownNode ?? random.pick(nodes), ...request }
   }
 
-  /** Prefers the key of the run's first request. A user's workload chooses its own keys, and may never give this client that one. */
-  #drawForOneKey(client: EndpointId, random: Random): ClientRequest {
+  #drawForLoad(client: EndpointId, random: Random): ClientRequest {
+    if (this.#scenario.calm === true) return this.#drawPreferred(client, random, MAX_KEY_DRAWS, (drawn) => this.#hasFirstKey(drawn))
+    const resting = this.#restingKeys
+    if (resting === null) return this.draw(client, random)
+    const request = this.#drawPreferred(client, random, MAX_FITTING_DRAWS, (drawn) => resting.allows(drawn))
+    resting.record(request)
+    return request
+  }
+
+  /** Whether the request has the key of the run's first request, or none. */
+  #hasFirstKey({ key }: ClientRequest): boolean {
+    this.#firstKey ||= key
+    return key === '' || key === this.#firstKey
+  }
+
+  /** Returns the last draw if none is preferred. A user's workload chooses its own keys, and may never give this client such a request. */
+  #drawPreferred(client: EndpointId, random: Random, maxDraws: number, isPreferred: (request: ClientRequest) => boolean): ClientRequest {
     const serial = this.#serials.get(client) ?? 0
     for (let draws = 1; ; draws++) {
       // A workload may follow the serial numbers, as when it alternates two operations, so a new draw must skip none.
       this.#serials.set(client, serial)
       const request = this.draw(client, random)
-      this.#firstKey ||= request.key
-      if (request.key === '' || request.key === this.#firstKey || draws === MAX_KEY_DRAWS) return request
+      if (isPreferred(request) || draws === maxDraws) return request
     }
   }
 

@@ -5,7 +5,7 @@ import type { MachineMode } from '../protocol/machine-mode.ts'
 import type { Settings } from '../protocol/mode.ts'
 import type { Situation } from '../protocol/situations.ts'
 import { Violation } from './invariants/invariant-checker.ts'
-import { isStaleSeed, isTimedSeed, type Scenario, type ScenarioChanges } from './runner/scenario.ts'
+import { isRareWriteSeed, isStaleSeed, isTimedSeed, type Scenario, type ScenarioChanges } from './runner/scenario.ts'
 import type { Schedule } from './schedule/schedule.ts'
 import type { GuidedSearch, SearchCounts } from './search/search-types.ts'
 import type { ShrinkEngine } from './shrinking/shrink-engine.ts'
@@ -62,6 +62,10 @@ export interface Simulation {
   readonly hasIdleRecovery?: boolean
   /** Whether the seeds that `isReadBackSeed` names have read-backs. */
   readonly hasReadBackSeeds?: boolean
+  /** Whether the seeds that `isRareWriteSeed` names have rare writes. A schedule has them only if its `changes` say so. */
+  readonly hasRareWriteSeeds?: boolean
+  /** One node more than the protocol's default, if its seeds also draw that size and the user has left the size open. */
+  readonly largerSize?: number | undefined
   readonly drawTest: SimTestFactory
   /** Absent if the mode's state cannot be copied. `sim --for` then runs only plain seeds. */
   createGuidedSearch?(mode: SimulatedMode, bug: string, seed: number, counts: SearchCounts): GuidedSearch
@@ -89,6 +93,7 @@ export function drawSimTest(mode: SimulatedMode, seed: number, changes: Scenario
 
 /** Returns the changes with which a seed drives its own run. */
 export function changesOfSeed({ simulation }: SimulatedMode, seed: number, changes?: ScenarioChanges): ScenarioChanges | undefined {
+  if (simulation.hasRareWriteSeeds === true && isRareWriteSeed(seed)) return { rareWrites: true, ...changes }
   return simulation.hasCalmSeeds === true && (isStaleSeed(seed) || isTimedSeed(seed)) ? { calm: true, ...changes } : changes
 }
 

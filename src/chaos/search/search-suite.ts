@@ -1,5 +1,6 @@
 /** Runs the search of `splitbrain chaos`, and gives its result the form of a lab's, so that one summary covers it and the rounds. */
 
+import { withSimulation } from '../../modes/load-simulation.ts'
 import type { Mode } from '../../protocol/mode.ts'
 import { formatReportDuration } from '../../report/formats/reporter-phrases.ts'
 import { describeSearch, findingCommandLines } from '../../report/formats/search-phrases.ts'
@@ -18,15 +19,18 @@ import { exit } from '../../util/exit-code-table.ts'
 import { LinkedAbortSignal } from '../../util/io/linked-abort-signal.ts'
 import { plural } from '../../util/plural.ts'
 import { BUG_REPORT_FILE } from '../minimise/report/report-text.ts'
-import type { GuidedShare } from './guided-share.ts'
 import { type ChosenOptions, formatKeptSettings, keptSettingsOf, type SearchSubject, searchSubjectOf } from './kept-settings.ts'
 import { reportFinding } from './search-finding.ts'
-import { type SearchOutcome, searchSeedsAndGuided } from './whole-search.ts'
+import { type GuidedShare, type SearchOutcome, searchSeedsAndGuided } from './whole-search.ts'
 
-/** Ends the search of a protocol whose steps are very slow, or on a very busy machine. `--patience` multiplies it. */
-const TIME_LIMIT_MS = 60_000
+/**
+ * Ends a search that hangs or has very slow steps, without a verdict. A usual one needs about six minutes on a third of a core. `--patience`
+ * multiplies it.
+ */
+const TIME_LIMIT_MS = 30 * 60_000
 const LONGER_SEARCH = '10m'
-const HEADING = 'Random seeds, with all rules at every step'
+/** Reports name the search in the same way whatever it has found, since CI follows a test by its name. */
+const HEADING = 'Simulated runs, with all rules at every step'
 
 export interface SearchRequest {
   readonly mode: Mode
@@ -73,12 +77,15 @@ async function search(request: SearchRequest, empty: SuiteResult): Promise<Suite
   const { opsOk, opsFail, opsInfo, faults } = summary.totals
   const coverage = { seeds: summary.done, faults, ...(guided && { guidedRuns: guided.counts.runs }) }
   const counted = { ...empty, search: coverage, operations: { ok: opsOk, fail: opsFail, info: opsInfo } }
-  const failed = failureOf(subject, summary, guided)
-  if (failed !== null) return failedSuite(request, counted, subject, failed)
-  if (request.signal.aborted) return withCase(counted, 'skipped', 'interrupted')
+  const failed = await failureOf(subject, summary, guided)
+  if (failed !== null) return failedSuite(request, counted, failed)
+  if (request.signal.aborted) return withCase(counted, 'unknown', 'no verdict: the search was interrupted')
+  if (end === 'aborted') {
+    const limit = formatReportDuration(limitMs)
+    return undecidedSuite(request, counted, `the search did not finish within its limit of ${limit}. To give it longer, raise --patience`)
+  }
   const outOfScope = leftOutOf(request, subject.mode, summary)
   if (guided?.counts.mistake !== undefined) outOfScope.push(`some guided runs, which ended with an error ${guided.counts.mistake}`)
-  if (end === 'aborted') outOfScope.push(`further runs, since the search reached its limit of ${formatReportDuration(limitMs)}`)
   if (end === 'no-fit-seeds') outOfScope.push(`further seeds, since few of them draw ${formatKeptSettings(kept)}`)
   const longer = subjectCommandLine(subject, 'sim', [`--for ${LONGER_SEARCH}`])
   return suiteWithoutFinding(request, { ...counted, search: { ...coverage, longer }, outOfScope }, summary, guided)
@@ -87,7 +94,7 @@ async function search(request: SearchRequest, empty: SuiteResult): Promise<Suite
 async function searchWithin(limitMs: number, request: SearchRequest, subject: SearchSubject): Promise<SearchOutcome> {
   const { seed, jobs, shard, signal, showProgress } = request
   const stop = new LinkedAbortSignal(signal, AbortSignal.timeout(limitMs))
-  const options = { ...subject, seed, shard, signal: stop.signal, ...(jobs !== undefined && { jobs }) }
+  const options = { ...subject, seed, shard, jobs, signal: stop.signal }
   return searchSeedsAndGuided({ ...options, onProgress: (text) => showProgress(`searching: ${text}`) }).finally(() => stop.release())
 }
 
@@ -95,17 +102,29 @@ interface Failure extends Finding {
   /** Names the run, as the subject of a sentence. */
   readonly run: string
   readonly again: string
+  /** What the run ran, which may have one node more than the rest of the search. */
+  readonly subject: SearchSubject
 }
 
-function failureOf(subject: SearchSubject, { invalid: [failed] }: SeedRangeSummary, guided: GuidedShare | null): Failure | null {
-  const ofSeed = (seed: number): string => `${replayCommandLine(subject, seed)} --minimise`
-  if (failed?.violation !== undefined)
-    return { seed: failed.seed, violation: failed.violation, run: `seed ${failed.seed} (${failed.scenario})`, again: ofSeed(failed.seed) }
+async function failureOf(
+  searched: SearchSubject,
+  { invalid: [failed] }: SeedRangeSummary,
+  guided: GuidedShare | null,
+): Promise<Failure | null> {
+  const ofSeed = (subject: SearchSubject, seed: number): string => `${replayCommandLine(subject, seed)} --minimise`
+  if (failed?.violation !== undefined) {
+    const { seed, violation, scenario } = failed
+    return { seed, violation, subject: searched, run: `seed ${seed} (${scenario})`, again: ofSeed(searched, seed) }
+  }
   const found = guided?.found ?? null
   if (found === null) return null
-  if (found.schedule === undefined) return { ...found, run: `seed ${found.seed}`, again: ofSeed(found.seed) }
+  const overrides = { nodes: found.nodes, settings: searched.settings }
+  const subject = { ...searched, ...overrides, mode: await withSimulation(searched.mode, overrides) }
+  const size = found.nodes === undefined ? '' : ` with ${plural(found.nodes, 'node')}`
+  if (found.schedule === undefined) return { ...found, subject, run: `seed ${found.seed}${size}`, again: ofSeed(subject, found.seed) }
   // The search ends at its finding, so a generous limit costs nothing.
-  return { ...found, run: 'a guided run', again: `${replayCommandLine(subject, found.searchSeed)} --for ${LONGER_SEARCH} --jobs 1` }
+  const again = `${replayCommandLine(subject, found.searchSeed)} --for ${LONGER_SEARCH} --jobs 1`
+  return { ...found, subject, run: `a guided run${size}`, again }
 }
 
 function leftOutOf({ checks }: SearchRequest, mode: SimulatedMode, { remarks, totals }: SeedRangeSummary): string[] {
@@ -121,16 +140,14 @@ function leftOutOf({ checks }: SearchRequest, mode: SimulatedMode, { remarks, to
  * Otherwise the search has the verdict that `sim` would give.
  */
 function suiteWithoutFinding(
-  { strict = true, hasRounds, onJudged, print }: SearchRequest,
+  request: SearchRequest,
   counted: SuiteResult & { readonly search: SearchCoverage },
   summary: SeedRangeSummary,
   guided: GuidedShare | null,
 ): SuiteResult {
+  const { strict = true, hasRounds, onJudged, print } = request
   const undecided = whyUndecided(summary, guided?.counts.undecided.length ?? 0)
-  if (undecided !== null && !hasRounds) {
-    print([`  ? ${HEADING}`, `    no verdict: ${undecided}`])
-    return withCase(counted, 'unknown', `no verdict: ${undecided}`)
-  }
+  if (undecided !== null && !hasRounds) return undecidedSuite(request, counted, undecided)
   const scoped = { ...counted, outOfScope: [...(counted.outOfScope ?? []), ...(undecided === null ? [] : [undecided])] }
   if (summary.valid === 0) return skippedSuite(scoped, `the search, since ${undecided}`)
   const warnings = warningsOfScope(summary.remarks)
@@ -141,6 +158,11 @@ function suiteWithoutFinding(
   return withCase({ ...scoped, ...(warnings.length > 0 && { warnings }), ...(strict && { strict }) }, 'passed', null)
 }
 
+function undecidedSuite({ print }: SearchRequest, counted: SuiteResult, why: string): SuiteResult {
+  print([`  ? ${HEADING}`, `    no verdict: ${why}`])
+  return withCase(counted, 'unknown', `no verdict: ${why}`)
+}
+
 /** `moreUndecided` counts the runs of the guided search that have no verdict. Returns null if the search has one. */
 function whyUndecided(summary: SeedRangeSummary, moreUndecided: number): string | null {
   const { done, valid, thin, remarks } = summary
@@ -148,14 +170,13 @@ function whyUndecided(summary: SeedRangeSummary, moreUndecided: number): string 
   const reasons = formatRefusals({ ...remarks, notes: [] }).slice(0, 1)
   if (thin.length > 0) reasons.push(`in ${thin.length} of them too few operations succeeded, as in seed ${thin[0]}`)
   if (moreUndecided > 0) reasons.push(`the guided search has ${plural(moreUndecided, 'run')} without one`)
-  const count =
-    done === 0 ? 'no seed of the search ended in time' : `${done - valid} of the search's ${plural(done, 'seed')} have no verdict`
+  const count = `${done - valid} of the search's ${plural(done, 'seed')} have no verdict`
   return [count, ...reasons].join('; ')
 }
 
-async function failedSuite(request: SearchRequest, counted: SuiteResult, subject: SearchSubject, failed: Failure): Promise<SuiteResult> {
+async function failedSuite(request: SearchRequest, counted: SuiteResult, failed: Failure): Promise<SuiteResult> {
   const { signal, baseDir, patience } = request
-  const { seed, run, violation, again } = failed
+  const { seed, run, violation, again, subject } = failed
   const lines: string[] = []
   const print = (line: string): void => {
     lines.push(line)

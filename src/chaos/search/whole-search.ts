@@ -1,29 +1,57 @@
-/** The search of `splitbrain chaos`: seeds, and then guided runs and seeds with read-backs, if the mode has them. */
-import { withIdleWorkers } from '../../sim/runner/seed-worker-pool.ts'
+/** The search of `splitbrain chaos`: all kinds of seed and the guided searches that the mode has, interleaved by their counted work. */
+import { availableParallelism } from 'node:os'
+import type { SearchCounts } from '../../sim/search/search-types.ts'
+import { sumOfCounts } from '../../sim/search/search-workers.ts'
+import type { SimResult } from '../../sim/simulate.ts'
 import { plural } from '../../util/plural.ts'
-import { type GuidedShare, runGuidedShare } from './guided-share.ts'
-import { type SeedSearchOptions, type SeedSearchResult, searchSeeds } from './seed-search.ts'
+import { type GuidedFinding, GuidedLane, guidedLanes } from './guided-lane.ts'
+import { endingLane, type Lane, openLanes, runLanes } from './lanes.ts'
+import { type LaneSubject, type SeedLane, seedLanes } from './seed-lane.ts'
 
-export interface SearchOutcome extends SeedSearchResult {
-  readonly guided: GuidedShare | null
+export interface WholeSearchOptions extends LaneSubject {
+  /** The number of threads. Default: one per core. */
+  readonly jobs?: number | undefined
+  onProgress(text: string): void
 }
 
-export function searchSeedsAndGuided(
-  options: Omit<SeedSearchOptions, 'onProgress'> & { onProgress(text: string): void },
-): Promise<SearchOutcome> {
-  const { mode, signal, onProgress } = options
-  return withIdleWorkers(async (idleWorkers) => {
-    const seeds = await searchSeeds({ ...options, idleWorkers, onProgress: (count) => onProgress(plural(count, 'seed')) })
-    if (seeds.end !== 'work-done') return { ...seeds, guided: null }
-    const guided =
-      mode.simulation.createGuidedSearch === undefined
-        ? null
-        : await runGuidedShare({ ...options, idleWorkers, onProgress: (count) => onProgress(plural(count, 'guided run')) })
-    if (signal.aborted) return { ...seeds, guided, end: 'aborted' }
-    if (guided?.found != null || mode.simulation.hasReadBackSeeds !== true) return { ...seeds, guided }
-    // These runs come last because they are long: a bug that a shorter run shows too is easier to shrink from that one.
-    const showSeeds = (count: number): void => onProgress(plural(seeds.results.length + count, 'seed'))
-    const { results, end } = await searchSeeds({ ...options, idleWorkers, onProgress: showSeeds }, 'read-backs')
-    return { results: [...seeds.results, ...results], end, guided }
-  })
+export interface GuidedShare {
+  readonly counts: SearchCounts
+  readonly found: GuidedFinding | null
+}
+
+export interface SearchOutcome {
+  /** At most one of the seeds and guided runs is a violation. */
+  readonly results: readonly SimResult[]
+  /** Null if the mode has no guided search. */
+  readonly guided: GuidedShare | null
+  readonly end: NonNullable<SeedLane['end']> | 'aborted'
+}
+
+export async function searchSeedsAndGuided(options: WholeSearchOptions): Promise<SearchOutcome> {
+  const { jobs = availableParallelism(), signal } = options
+  const ofSeeds = seedLanes(options)
+  const ofGuided = guidedLanes(options)
+  const onProgress = (): void => options.onProgress(describeProgress(outcomeSoFar(ofSeeds, ofGuided)))
+  await runLanes([...ofSeeds, ...ofGuided], { jobs, signal, onProgress })
+  return outcomeSoFar(ofSeeds, ofGuided)
+}
+
+function outcomeSoFar(ofSeeds: readonly SeedLane[], ofGuided: readonly GuidedLane[]): SearchOutcome {
+  const lanes = [...ofSeeds, ...ofGuided]
+  const ending = endingLane(lanes)
+  const limitFor = (lane: Lane): number => (ending === undefined || lane === ending ? Number.POSITIVE_INFINITY : ending.position)
+  const results = ofSeeds.flatMap((lane) => lane.resultsBefore(limitFor(lane)))
+  const counts = sumOfCounts(ofGuided.map((lane) => lane.countsBefore(limitFor(lane))))
+  const found = ending instanceof GuidedLane ? ending.found : null
+  const guided = ofGuided.length === 0 ? null : { counts, found }
+  // A violation counts even if the search was cut short before it could rule out an earlier one.
+  if (ending instanceof GuidedLane || ending?.end === 'violation') return { results, guided, end: 'violation' }
+  if (openLanes(lanes).length > 0) return { results, guided, end: 'aborted' }
+  if (ending !== undefined) return { results, guided, end: 'all-refused' }
+  return { results, guided, end: ofSeeds.some(({ end }) => end === 'no-fit-seeds') ? 'no-fit-seeds' : 'work-done' }
+}
+
+function describeProgress({ results, guided }: SearchOutcome): string {
+  const seeds = plural(results.length, 'seed')
+  return guided === null ? seeds : `${seeds}, ${plural(guided.counts.runs, 'guided run')}`
 }

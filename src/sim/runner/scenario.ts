@@ -70,6 +70,8 @@ export interface Scenario {
   readonly directed?: string
   /** Whether this is the calm form of the seed's scenario. See `Simulation.hasCalmSeeds`. */
   readonly calm?: boolean
+  /** Whether this is the form of the seed's scenario whose keys are written rarely. See `Simulation.hasRareWriteSeeds`. */
+  readonly rareWrites?: boolean
   readonly network: NetworkProfile
   /** Replaces the profile that `staleProfileOf` derives from the network. */
   readonly staleMessages?: StaleProfile
@@ -111,7 +113,7 @@ export interface Scenario {
   readonly longestFaultUs?: number
   /**
    * For a protocol of the public API, so that an older schedule file keeps its result. 1: recovery waits for 30 s and any one write. 2: it
-   * waits for long timers, and judges each operation. 3: it also judges each key. 4: and each refusal that lasts.
+   * waits for long timers, and judges each operation. 3: it also judges each key. 4: and each refusal that lasts. Seeds with rare writes have 3.
    */
   readonly livenessRules?: 1 | 2 | 3 | 4
   /**
@@ -149,6 +151,14 @@ export function isTimedSeed(seed: number): boolean {
 /** For a user's protocol, the seeds 106, 118, 130, and so on may have read-backs. They are long, so the first hundred seeds have none. */
 export function isReadBackSeed(seed: number): boolean {
   return seed > 100 && seed % 12 === 10
+}
+
+/** No smaller seed has rare writes, so that the seeds which users have noted down keep their runs. */
+export const RARE_WRITES_ABOVE = 1_000_000_000
+
+/** For a protocol of the public API, the seeds 1000000009, 1000000021, and so on may have rare writes. None of them is calm or has read-backs. */
+export function isRareWriteSeed(seed: number): boolean {
+  return seed > RARE_WRITES_ABOVE && seed % 12 === 1
 }
 
 /** By default a stale message is no older than the seed's late ones, since the checks of a mode may assume that bound. */

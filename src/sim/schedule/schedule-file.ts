@@ -130,6 +130,7 @@ const START: Readonly<Record<string, Rule>> = {
   sendsToSelf: [is.boolean, 'true or false'],
   lossless: [is.boolean, 'true or false'],
   calm: [is.boolean, 'true or false'],
+  rareWrites: [is.boolean, 'true or false'],
   idleRecovery: [is.oneOf('first'), 'the word "first"'],
   finalDraw: [is.upTo(1e9), 'a whole number'],
 }

@@ -42,7 +42,7 @@ export interface SearchSummary {
   readonly found: (Finding & { readonly searchSeed: number }) | null
 }
 
-export const SLICE_MS = 250
+const SLICE_MS = 250
 
 export async function runSearch(options: SearchOptions): Promise<SearchSummary> {
   const { mode, bug = 'none', nodes, settings, seed, limitMs, signal, repeatAll = false, jobs = availableParallelism() } = options

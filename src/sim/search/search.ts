@@ -17,7 +17,6 @@ const MAX_SEED = 999_999_999
 
 export class Search {
   readonly counts: SearchCounts = emptyCounts()
-  readonly seed: number
   readonly #mode: SimulatedMode
   readonly #bug: string
   readonly #random: Random
@@ -25,7 +24,6 @@ export class Search {
   readonly #repeatAll: boolean
 
   constructor(mode: SimulatedMode, bug: string, seed: number, { repeatAll = false } = {}) {
-    this.seed = seed
     this.#repeatAll = repeatAll
     this.#mode = mode
     this.#bug = bug

@@ -3,8 +3,12 @@ import { once } from 'node:events'
 import { existsSync, readFileSync, realpathSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { describe, expect, test } from 'vitest'
+import { runSearchSuite } from '../../../src/chaos/search/search-suite.ts'
+import { optionsFromSettings } from '../../../src/lab/run/options-from-settings.ts'
+import { loadMode } from '../../../src/modes/load-mode.ts'
+import { exitOfSuite } from '../../../src/report/exit-codes.ts'
 import { start } from '../../start.ts'
-import { COMMAND, freshFolder, runBuilt } from '../built-cli-runner.ts'
+import { COMMAND, freshFolder, ROOT, runBuilt } from '../built-cli-runner.ts'
 
 const LONG = { timeout: 400_000 }
 
@@ -58,6 +62,15 @@ describe('a finding', LONG, () => {
     expect((await runBuilt(one.search.reproduce.split(' ').slice(1), '', dir)).code).toBe(1)
   })
 
+  test('of a guided run with one node more is the same with any number of threads, and repeats', async () => {
+    const flags = `--mode ${join(ROOT, 'test/fixtures/protocols/tombstones.ts')} --set bug=misses-delete --seed 1 --rounds 0`
+    const [one, three] = [await chaos(`${flags} --jobs 1`), await chaos(`${flags} --jobs 3`)]
+    expect([one.code, one.search.search.guidedRuns > 0], one.err).toEqual([1, true])
+    expect(three.search.search).toEqual(one.search.search)
+    expect(one.search.reproduce).toContain('--nodes 4')
+    expect((await runBuilt(['run', join(one.search.folder, 'run.schedule')], '', one.dir)).code).toBe(1)
+  })
+
   test('survives join, where each part has searched other seeds', async () => {
     const dir = freshFolder()
     for (const part of [1, 2]) await chaos(`--set bug=forget-vote --seed 1 --rounds 0 --shard ${part}/2 --report part${part}`, dir)
@@ -71,7 +84,7 @@ describe('a search without a finding', LONG, () => {
   test('passes a correct protocol, without playing its scenarios', async () => {
     const dir = withRegister()
     expect((await runBuilt(['sim', '--mode', './mine.js', '--seeds', '1..40'], '', dir)).code).toBe(1)
-    const { code, err, search } = await chaos('--mode ./mine.js --seed 1 --rounds 0 --strict --patience 4', dir)
+    const { code, err, search } = await chaos('--mode ./mine.js --seed 1 --rounds 0 --strict', dir)
     expect([code, search.status], err).toEqual([0, 'passed'])
     expect(search.search.seeds).toBeGreaterThan(40)
     expect(search.search.faults).toBeGreaterThan(0)
@@ -95,6 +108,14 @@ export default p.define({ roles: { n1 } })`
     expect([code, search.status], err).toEqual([4, 'unknown'])
   })
 
+  test('has no verdict if its time limit cuts it short, although rounds follow', async () => {
+    const mode = await loadMode('raft')
+    const request = { mode, options: optionsFromSettings(mode, []), checks: [], seed: 1, jobs: 1, hasRounds: true, baseDir: freshFolder() }
+    const quiet = { print() {}, showProgress() {}, onJudged() {}, reproduce: '', signal: new AbortController().signal }
+    const suite = await runSearchSuite({ ...request, ...quiet, patience: 0.0002 })
+    expect([suite.cases[0].status, exitOfSuite(suite)]).toEqual(['unknown', 4])
+  })
+
   test('ends at ctrl-c with a result, and plays no round', async () => {
     const dir = freshFolder()
     const child = start(process.execPath, [COMMAND, 'chaos', '--seed', '1', '--json', 'out.json'], { cwd: dir })
@@ -103,7 +124,7 @@ export default p.define({ roles: { n1 } })`
     child.stdout.resume()
     const [code] = await once(child, 'close')
     const { suites, searches } = JSON.parse(readFileSync(join(dir, 'out.json'), 'utf8'))
-    expect([code, suites, searches[0].cut]).toEqual([130, [], 'interrupted'])
+    expect([code, suites, searches[0].cut, searches[0].cases[0].status]).toEqual([130, [], 'interrupted', 'unknown'])
   })
 })
 
