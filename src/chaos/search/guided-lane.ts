@@ -3,6 +3,7 @@ import { handleOf } from '../../protocol/mode-handle.ts'
 import { seededRandom } from '../../protocol/random.ts'
 import { emptyCounts, type Finding, type SearchCounts, totalWork } from '../../sim/search/search-types.ts'
 import type { SearchJob, SearchReply } from '../../sim/search/search-workers.ts'
+import type { SimResult } from '../../sim/simulate.ts'
 import type { Ask, Lane } from './lanes.ts'
 import { type LaneSubject, MAX_FIRST_SEED } from './seed-lane.ts'
 
@@ -38,8 +39,7 @@ export class GuidedLane implements Lane {
   found: GuidedFinding | null = null
   readonly #job: SearchJob
   readonly #budget: number
-  /** The counts after each job. */
-  readonly #history: SearchCounts[] = []
+  readonly #replies: SearchReply[] = []
   #isRunning = false
 
   constructor({ mode, bug = 'none', nodes, settings }: LaneSubject, searchSeed: number, budget: number) {
@@ -69,13 +69,21 @@ export class GuidedLane implements Lane {
     const reply = await ask<SearchReply>({ ...this.#job, untilWork: this.#work + JOB_WORK } satisfies SearchJob)
     this.#isRunning = false
     if (reply === null) return
-    this.#history.push(reply.counts)
+    this.#replies.push(reply)
     const { searchSeed, overrides } = this.#job
     if (reply.finding !== null) this.found = { ...reply.finding, searchSeed, nodes: overrides.nodes }
   }
 
   countsBefore(position: number): SearchCounts {
-    return this.#history.findLast((counts) => totalWork(counts) / this.#budget < position) ?? emptyCounts()
+    return this.#repliesBefore(position).at(-1)?.counts ?? emptyCounts()
+  }
+
+  resultsBefore(position: number): SimResult[] {
+    return this.#repliesBefore(position).flatMap(({ seeds }) => seeds)
+  }
+
+  #repliesBefore(position: number): SearchReply[] {
+    return this.#replies.filter(({ counts }) => totalWork(counts) / this.#budget < position)
   }
 
   get #work(): number {

@@ -74,10 +74,11 @@ async function search(request: SearchRequest, empty: SuiteResult): Promise<Suite
   if (results.length === 0 && end === 'no-fit-seeds')
     return skippedSuite(empty, `the search, since the simulator's seeds do not draw ${formatKeptSettings(kept)}`)
   const summary = summarizeSeeds(results, (performance.now() - startedMs) / 1000)
-  const { opsOk, opsFail, opsInfo, faults } = summary.totals
-  const coverage = { seeds: summary.done, faults, ...(guided && { guidedRuns: guided.counts.runs }) }
+  const ofAllSeeds = summarizeSeeds([...results, ...(guided?.seeds ?? [])], summary.seconds)
+  const { opsOk, opsFail, opsInfo, faults } = ofAllSeeds.totals
+  const coverage = { seeds: ofAllSeeds.done, faults, ...(guided && { guidedRuns: guided.counts.runs }) }
   const counted = { ...empty, search: coverage, operations: { ok: opsOk, fail: opsFail, info: opsInfo } }
-  const failed = await failureOf(subject, summary, guided)
+  const failed = await failureOf(subject, ofAllSeeds, guided)
   if (failed !== null) return failedSuite(request, counted, failed)
   if (request.signal.aborted) return withCase(counted, 'unknown', 'no verdict: the search was interrupted')
   if (end === 'aborted') {
@@ -106,25 +107,20 @@ interface Failure extends Finding {
   readonly subject: SearchSubject
 }
 
-async function failureOf(
-  searched: SearchSubject,
-  { invalid: [failed] }: SeedRangeSummary,
-  guided: GuidedShare | null,
-): Promise<Failure | null> {
-  const ofSeed = (subject: SearchSubject, seed: number): string => `${replayCommandLine(subject, seed)} --minimise`
+async function failureOf(searched: SearchSubject, allSeeds: SeedRangeSummary, guided: GuidedShare | null): Promise<Failure | null> {
+  const found = guided?.found ?? null
+  const nodes = found?.nodes ?? searched.nodes
+  const subject =
+    nodes === searched.nodes ? searched : { ...searched, nodes, mode: await withSimulation(searched.mode, { ...searched, nodes }) }
+  const [failed] = allSeeds.invalid
   if (failed?.violation !== undefined) {
     const { seed, violation, scenario } = failed
-    return { seed, violation, subject: searched, run: `seed ${seed} (${scenario})`, again: ofSeed(searched, seed) }
+    return { seed, violation, subject, run: `seed ${seed} (${scenario})`, again: `${replayCommandLine(subject, seed)} --minimise` }
   }
-  const found = guided?.found ?? null
   if (found === null) return null
-  const overrides = { nodes: found.nodes, settings: searched.settings }
-  const subject = { ...searched, ...overrides, mode: await withSimulation(searched.mode, overrides) }
-  const size = found.nodes === undefined ? '' : ` with ${plural(found.nodes, 'node')}`
-  if (found.schedule === undefined) return { ...found, subject, run: `seed ${found.seed}${size}`, again: ofSeed(subject, found.seed) }
+  const run = nodes === undefined ? 'a guided run' : `a guided run with ${plural(nodes, 'node')}`
   // The search ends at its finding, so a generous limit costs nothing.
-  const again = `${replayCommandLine(subject, found.searchSeed)} --for ${LONGER_SEARCH} --jobs 1`
-  return { ...found, subject, run: `a guided run${size}`, again }
+  return { ...found, subject, run, again: `${replayCommandLine(subject, found.searchSeed)} --for ${LONGER_SEARCH} --jobs 1` }
 }
 
 function leftOutOf({ checks }: SearchRequest, mode: SimulatedMode, { remarks, totals }: SeedRangeSummary): string[] {

@@ -16,6 +16,8 @@ export interface WholeSearchOptions extends LaneSubject {
 
 export interface GuidedShare {
   readonly counts: SearchCounts
+  /** The plain seeds that these searches ran between their guided runs. */
+  readonly seeds: readonly SimResult[]
   readonly found: GuidedFinding | null
 }
 
@@ -42,8 +44,9 @@ function outcomeSoFar(ofSeeds: readonly SeedLane[], ofGuided: readonly GuidedLan
   const limitFor = (lane: Lane): number => (ending === undefined || lane === ending ? Number.POSITIVE_INFINITY : ending.position)
   const results = ofSeeds.flatMap((lane) => lane.resultsBefore(limitFor(lane)))
   const counts = sumOfCounts(ofGuided.map((lane) => lane.countsBefore(limitFor(lane))))
+  const seeds = ofGuided.flatMap((lane) => lane.resultsBefore(limitFor(lane)))
   const found = ending instanceof GuidedLane ? ending.found : null
-  const guided = ofGuided.length === 0 ? null : { counts, found }
+  const guided = ofGuided.length === 0 ? null : { counts, seeds, found }
   // A violation counts even if the search was cut short before it could rule out an earlier one.
   if (ending instanceof GuidedLane || ending?.end === 'violation') return { results, guided, end: 'violation' }
   if (openLanes(lanes).length > 0) return { results, guided, end: 'aborted' }
@@ -52,6 +55,6 @@ function outcomeSoFar(ofSeeds: readonly SeedLane[], ofGuided: readonly GuidedLan
 }
 
 function describeProgress({ results, guided }: SearchOutcome): string {
-  const seeds = plural(results.length, 'seed')
-  return guided === null ? seeds : `${seeds}, ${plural(guided.counts.runs, 'guided run')}`
+  if (guided === null) return plural(results.length, 'seed')
+  return `${plural(results.length + guided.seeds.length, 'seed')}, ${plural(guided.counts.runs, 'guided run')}`
 }

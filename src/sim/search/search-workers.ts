@@ -7,6 +7,7 @@ import type { CiSlice } from '../../util/ci-slice.ts'
 import { seedAfter } from '../../util/seed-range.ts'
 import { mergeRemarks } from '../runner/seed-remarks.ts'
 import { runWorker, type SeedJob, type SeedRange } from '../runner/seed-worker-pool.ts'
+import type { SimResult } from '../simulate.ts'
 import type { SimOverrides } from '../simulation.ts'
 import { emptyCounts, type Finding, type SearchCounts } from './search-types.ts'
 
@@ -23,6 +24,8 @@ export interface SearchReply {
   /** The counts since the search began. */
   readonly counts: SearchCounts
   readonly finding: Finding | null
+  /** The plain seeds of this job. */
+  readonly seeds: readonly SimResult[]
 }
 
 export interface SearchOptions extends Pick<SeedRange, 'mode' | 'bug' | 'jobs' | 'repeatAll' | 'workerFile' | keyof SimOverrides> {

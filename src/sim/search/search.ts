@@ -4,7 +4,7 @@ import { type Random, seededRandom } from '../../protocol/random.ts'
 import { FIRST_REPEATED_SEEDS, isSampledSeed } from '../invariants/replay-check.ts'
 import type { Scenario } from '../runner/scenario.ts'
 import { mergeRemarks, remarksOf } from '../runner/seed-remarks.ts'
-import { simulate } from '../simulate.ts'
+import { type SimResult, simulate } from '../simulate.ts'
 import { drawSimTest, type SimulatedMode } from '../simulation.ts'
 import { emptyCounts, type Finding, type GuidedSearch, type SearchCounts, simulatorWork, totalWork } from './search-types.ts'
 
@@ -15,6 +15,12 @@ import { emptyCounts, type Finding, type GuidedSearch, type SearchCounts, simula
 const SEED_SHARE = 0.4
 const MAX_SEED = 999_999_999
 
+interface SearchRunOptions {
+  readonly repeatAll?: boolean
+  /** Receives the result of each plain seed. */
+  readonly onSeed?: ((result: SimResult) => void) | undefined
+}
+
 export class Search {
   readonly counts: SearchCounts = emptyCounts()
   readonly #mode: SimulatedMode
@@ -22,8 +28,10 @@ export class Search {
   readonly #random: Random
   readonly #guided: GuidedSearch | undefined
   readonly #repeatAll: boolean
+  readonly #onSeed: SearchRunOptions['onSeed']
 
-  constructor(mode: SimulatedMode, bug: string, seed: number, { repeatAll = false } = {}) {
+  constructor(mode: SimulatedMode, bug: string, seed: number, { repeatAll = false, onSeed }: SearchRunOptions = {}) {
+    this.#onSeed = onSeed
     this.#repeatAll = repeatAll
     this.#mode = mode
     this.#bug = bug
@@ -47,6 +55,7 @@ export class Search {
     const { seed } = drawRandomScenario(this.#mode, this.#random)
     const repeats = this.#repeatAll || counts.seeds < FIRST_REPEATED_SEEDS || isSampledSeed(seed)
     const result = simulate({ mode: this.#mode, seed, bug: this.#bug, rowsOnDemand: true, repeatsOnlyFailure: !repeats })
+    this.#onSeed?.(result)
     const { violation, verdict, stats } = result
     counts.remarks = mergeRemarks(counts.remarks, remarksOf(result))
     counts.seeds++
