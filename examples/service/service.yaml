@@ -40,6 +40,7 @@ check: [nothing-lost, linearizable]                       # others: set, set-ful
 #     listen {real}:{port.client}
 # init: [my-server, --format, "{dir}"]                    # runs once for each empty {dir}
 # after-start: [./unseal.sh, "{real}"]                    # runs after each start of a node
+# stop: { signal: SIGINT, within: 1m }                    # for a graceful stop; default: SIGTERM, 30s
 # setup: [./create-tables.sh, "{real}"]                   # runs once, for n1, when all nodes are ready
 # settled: { run: [./caught-up.sh, "{real}"] }            # awaited on every node before the last reads
 # final-reads: leader                                     # if followers may answer with old values; default: all

@@ -16,7 +16,7 @@ import { describeFiles, type FileFault, type PlannedFault, planDamage } from './
 import { planRestore, takeSnapshot } from './folder-snapshot.ts'
 import type { Member } from './member.ts'
 import { Roster } from './member-list.ts'
-import type { NodeHandle, NodeLauncher } from './node-handle.ts'
+import type { NodeHandle, NodeLauncher, StopOutcome, StopRequest } from './node-handle.ts'
 import { processStarter, type StartProcess } from './process/execa-spawn.ts'
 import { setKillOnExit } from './process/kill-nodes-on-exit.ts'
 import { NodePriorities } from './process/node-priorities.ts'
@@ -97,6 +97,16 @@ export class Cluster extends ReadOnlyCluster {
   /** Sends SIGKILL and resolves when all processes have exited. The nodes are not restarted. */
   async kill(ids: readonly EndpointId[]): Promise<void> {
     await this.#forEachMember(ids, (member) => this.#killMember(member))
+  }
+
+  /** Stops the running nodes by their own signal, and resolves when all have exited. */
+  async stop(ids: readonly EndpointId[], request: StopRequest): Promise<StopOutcome[]> {
+    const outcomes = await this.#forEachMember(ids, async (member) => {
+      const outcome = await member.nodeProcess?.stop?.(request)
+      await this.#killMember(member)
+      return outcome ?? []
+    })
+    return outcomes.flat()
   }
 
   /** Kills each running node and starts its next incarnation on the same disk. Rejects with NodeDidNotStart if one halts at once. */

@@ -104,7 +104,9 @@ export class Member {
 
   get state(): NodeView['state'] {
     if (this.nodeProcess === null) return 'dead'
-    return this.nodeProcess.state === 'starting' ? 'restarting' : this.nodeProcess.state
+    const { state, isStopping } = this.nodeProcess
+    // A node is in the same condition during its shutdown as during its start: it runs, and need not serve.
+    return state === 'starting' || isStopping === true ? 'restarting' : state
   }
 
   get isImpaired(): boolean {

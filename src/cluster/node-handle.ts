@@ -42,9 +42,29 @@ export interface StatusReport {
   readonly copy: WatchedKey | null
 }
 
+export interface StopRequest {
+  /** How long the server may take to exit. Default: its own limit. */
+  readonly graceMs: number | undefined
+  /** Ends the grace period. */
+  readonly abort: AbortSignal
+  onSignal(id: EndpointId, signal: NodeJS.Signals): void
+}
+
+export interface StopOutcome {
+  readonly id: EndpointId
+  readonly signal: NodeJS.Signals
+  readonly graceMs: number
+  /** A server that is `overdue` or `interrupted` has got SIGKILL. One that has `failed` has exited with an error. */
+  readonly ending: { readonly kind: 'clean' | 'overdue' | 'interrupted' } | { readonly kind: 'failed'; readonly exit: string }
+}
+
 /** Controls one incarnation of a node. Each restart gets a new handle. The members added here need the node's cooperation. */
 export interface NodeHandle extends SupervisedProcess {
   readonly lastReport?: StatusReport | null
+  /** Whether the node has got its stop signal. It may still serve, but need not. */
+  readonly isStopping?: boolean
+  /** Sends the node's stop signal, and resolves when it has exited; to null if it did not run. Only a real server has such a signal. */
+  stop?(request: StopRequest): Promise<StopOutcome | null>
   /** Queries the node's state. Resolves to null on timeout, or if the node is paused or dead. */
   inspect?(query: ProcessQuery, timeoutMs: number): Promise<unknown>
   /** Updates `lastReport` now, without waiting for the periodic report. */

@@ -237,6 +237,8 @@ export interface Driver {
   readonly primaryRecord?: PrimaryRecord | undefined
   /** Set if the run has an application. */
   readonly applicationRecord?: ApplicationRecord | undefined
+  /** Waits until a restarted member serves, and the cluster has caught up. Resolves to null, or to what was lacking at the timeout. */
+  awaitService?(id: EndpointId, timeoutMs: number, signal: AbortSignal): Promise<string | null>
   /** Waits until the final reads may begin. Resolves to null, or to the reason if the nodes have not settled in time. */
   settle?(signal: AbortSignal): Promise<string | null>
   /** Called before each verdict. Resolves to null if the faults have reached all traffic, as far as the driver can tell. */

@@ -64,7 +64,7 @@ export interface HistoryEvent {
 
 /** An injected fault, its undoing, or a change in the set of processes. */
 export interface Fault {
-  /** The fault command's name, such as `kill` or `heal`. For a process that appeared or ended: `added`, `retired` or `exit`. */
+  /** The fault command's name, such as `kill` or `heal`. For a process that appeared or ended: `added`, `retired` or `exit`. A graceful stop begins with `signal`. */
   readonly kind: string
   /** The processes (nodes, helpers or clients) that the fault names. */
   readonly nodes: readonly EndpointId[]

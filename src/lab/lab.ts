@@ -317,7 +317,9 @@ export class Lab implements LabPort {
       if (run.lastFault === command.text) run.lastFault = earlierFault
     }
     if (isAbrupt && done.status === 'ok' && run === this.#subscribedRun) this.#tally.struck(run, command.text, author)
-    if (isFaultOrRepair(command) && done.status === 'ok' && done.text !== NOTHING_BROKEN) {
+    // A rolling restart that fails has still stopped a server.
+    const tookEffect = 'rolling' in command ? done.status !== 'refused' : done.status === 'ok'
+    if (isFaultOrRepair(command) && tookEffect && done.text !== NOTHING_BROKEN) {
       const change = command.effect === 'fault' ? 'fault' : 'undone'
       const zones = wholeZonesOf(command)
       const place = zones.map((name) => `zone ${name}: `).join('')
@@ -337,7 +339,7 @@ export class Lab implements LabPort {
         ...run.faultPairing.record(change, parts),
         author,
         beganNs,
-        ...(restartsLive && { restartsLive }),
+        ...(restartsLive && change === 'undone' && { restartsLive }),
       })
     }
     return done

@@ -204,10 +204,24 @@ export interface TransactionCommand {
   readonly options: DataOptions
 }
 
+/** A real server gets its stop signal, and SIGKILL only after the grace period. */
+export interface GracefulStop {
+  /** Default: the server's own. */
+  readonly graceMs: number | undefined
+}
+
+export interface RollingRestart {
+  readonly graceful: GracefulStop
+  /** `timeoutMs` is how long each server may take to serve again. Default: the recovery time. */
+  readonly rolling: { readonly timeoutMs: number | undefined }
+}
+
 export type ProcessCommand =
-  | { readonly name: 'kill' | 'sleep' | 'wake'; readonly nodes: SetExpr }
+  | { readonly name: 'kill'; readonly nodes: SetExpr; readonly graceful?: GracefulStop }
+  | { readonly name: 'sleep' | 'wake'; readonly nodes: SetExpr }
   /** With `isDeployment`, the nodes are copies of the application, which may wait or exit at their start. */
-  | { readonly name: 'restart'; readonly nodes: SetExpr; readonly isDeployment?: true }
+  | { readonly name: 'restart'; readonly nodes: SetExpr; readonly isDeployment?: true; readonly graceful?: GracefulStop }
+  | ({ readonly name: 'restart'; readonly nodes: SetExpr } & RollingRestart)
   | { readonly name: 'powercut'; readonly nodes: SetExpr; readonly loss: 'random' | 'torn' | 'lose-all' }
   /** With `amnesiac`, the wiped node may vote again at once, which is deliberately unsafe. */
   | { readonly name: 'wipe'; readonly nodes: SetExpr; readonly amnesiac: boolean }

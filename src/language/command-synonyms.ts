@@ -7,6 +7,8 @@ export const SYNONYM_ARGUMENTS = 'S'
 const SYNONYMS_BY_COMMAND: Readonly<Record<string, readonly string[]>> = {
   kill: ['crash', 'stop', 'down', 'terminate', 'shutdown', 'halt', 'fail', 'pkill', 'killall', 'delete pod', 'delete pods', 'delete node'],
   restart: ['start', 'up', 'reboot', 'revive', 'unkill', 'respawn', 'resurrect', 'bounce', 'rollout restart'],
+  'kill S as=graceful': ['graceful-stop', 'sigterm', 'kill -term', 'kill -sigterm', 'kill -15'],
+  'restart S as=rolling': ['rolling-restart', 'rolling restart'],
   sleep: ['pause', 'freeze', 'suspend', 'hang', 'sigstop', 'kill -stop', 'kill -sigstop', 'kill -19'],
   'sleep random': ['hammer-time'],
   wake: ['resume', 'unpause', 'unfreeze', 'unsleep', 'wakeup', 'thaw', 'sigcont', 'kill -cont', 'kill -sigcont', 'kill -18'],

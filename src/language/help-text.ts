@@ -4,7 +4,7 @@ import { modesSharing } from '../modes/mode-table.ts'
 import type { GlossaryEntry, Mode } from '../protocol/mode.ts'
 import { commandNameOfLine } from './command-classification.ts'
 import { commandMeantBy } from './command-synonyms.ts'
-import { COMMAND_GROUPS, type CommandSpec } from './commands/command-spec.ts'
+import { COMMAND_GROUPS, type CommandSpec, offeredOptions } from './commands/command-spec.ts'
 import { builtInName, commandsOf, hasCommand } from './commands/command-table.ts'
 import { faultRefusal } from './commands/refused-faults.ts'
 import { type CourseTerm, findTerm, NO_LESSON } from './glossary-entry.ts'
@@ -244,8 +244,9 @@ function commandHelp(spec: CommandSpec, context: LanguageContext): string[] {
   const { mode } = context
   const lines = [...spec.usage, `  ${withModeRoleNames(mode, spec.help)}`, ...(spec.also === undefined ? [] : [`  ${spec.also}`])]
   lines.push(...Object.entries(spec.terms ?? {}).map(([term, meaning]) => `  - ${term}: ${meaning}`))
-  if (spec.options.length > 0)
-    lines.push(OPTIONS_HEADING, ...twoColumns(spec.options.map((option): [string, string] => [formatOption(option), option.help])))
+  const options = offeredOptions(spec)
+  if (options.length > 0)
+    lines.push(OPTIONS_HEADING, ...twoColumns(options.map((option): [string, string] => [formatOption(option), option.help])))
   lines.push(...longValueLists(spec.options), ...describePlaceholders(spec.usage))
   const course = courseTermOf(spec.name, context)
   // Omit examples that do not parse in this mode, such as `kill leader` in a leaderless one.

@@ -3,7 +3,7 @@
 import { isService } from '../protocol/endpoint-ids.ts'
 import type { Settings } from '../protocol/mode.ts'
 import { ZONE_PRESETS, ZONES } from '../protocol/zones.ts'
-import type { ArgKind, CommandSpec, OptionSpec } from './commands/command-spec.ts'
+import { type ArgKind, type CommandSpec, type OptionSpec, offeredOptions } from './commands/command-spec.ts'
 import { helpTopics, offeredCommandsOf } from './help-text.ts'
 import { offersSubject, withOfferedChecks } from './offered-subjects.ts'
 import { offersAll } from './offers.ts'
@@ -100,7 +100,7 @@ function argumentCandidates({ spec, before, given }: CursorPosition, context: La
   const words = [...choices, ...(own ?? (arg === undefined ? [] : candidatesForKind(arg.kind, before, context, names)))]
   if (many >= 0 && before.length > many) words.push(...spec.args.slice(many + 1).flatMap(({ choices }) => choices ?? []))
   if (spec.name === 'isolate') words.push(...(context.mode.topology?.services ?? []))
-  const optionNames = spec.subcommandOptions?.get(before[0] ?? '') ?? spec.options.map(({ name }) => name)
+  const optionNames = spec.subcommandOptions?.get(before[0] ?? '') ?? offeredOptions(spec).map(({ name }) => name)
   const options = optionNames.map((name) => `${name}=`).filter((name) => !given.some((item) => item.startsWith(name)))
   const enough = before.length >= spec.args.filter(({ optional }) => optional !== true).length
   return enough ? [...words, ...options] : words

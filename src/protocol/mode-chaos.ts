@@ -24,7 +24,7 @@ export const DRAWN_KINDS = [
   'lie',
 ] as const
 /** With the kinds that strike only where `kinds=` lists them. Results name the kinds, so one is never renamed. */
-export const FAULT_KINDS = [...DRAWN_KINDS, 'damage'] as const
+export const FAULT_KINDS = [...DRAWN_KINDS, 'damage', 'graceful-stop', 'rolling-restart'] as const
 export type FaultKind = (typeof FAULT_KINDS)[number]
 
 /** The kinds that disturb the cluster without stopping it, and so accompany another fault. */

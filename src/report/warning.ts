@@ -34,6 +34,7 @@ export interface LabNote extends Omit<LabWarning, 'code'> {
     | 'added-waits'
     | 'late-command'
     | 'nothing-unsynced'
+    | 'unclean-stop'
     | 'unmeasured-wait'
     | 'alarming-log'
     | 'unmasked-file'

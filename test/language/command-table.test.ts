@@ -5,10 +5,12 @@ import { helpFor, helpTopics } from '../../src/language/help-text.ts'
 import type { LanguageContext } from '../../src/language/parse-context.ts'
 import { parseLine } from '../../src/language/parser/command-parser.ts'
 import { complete } from '../../src/language/tab-completion.ts'
+import { loadMode } from '../../src/modes/load-mode.ts'
 import { everyNth } from '../quick-tier.ts'
 import { dynamo, five, inDynamo, parsed, raft, refused } from './mode-syntax-fixtures.ts'
 
 const names = { nodes: ['n1', 'n2', 'n3', 'n4', 'n5'], keys: ['city'], clients: ['c0', 'c2'], variables: ['old'], files: ['labs/smoke.md'] }
+const etcd = await loadMode('etcd')
 const LETTERS = /^[a-z]+$/
 
 /** Returns the context of the mode (Raft or Dynamo) in which the command has the usage listed in `COMMANDS`. */
@@ -48,7 +50,9 @@ describe('the table of commands', () => {
       const example =
         spec?.examples.find((line) => !line.includes('=') && !line.endsWith('stop')) ?? spec?.examples[0]?.split(' ').slice(0, 2).join(' ')
       const line = `${example} ${option.slice(0, 1)}`
-      return expect(complete(line, line.length, homeOf(name), names).candidates).toContain(`${option}=`)
+      // These commands have all their options only on real servers.
+      const home = ['kill', 'restart'].includes(name) ? { ...five, mode: etcd } : homeOf(name)
+      return expect(complete(line, line.length, home, names).candidates).toContain(`${option}=`)
     },
   )
 

@@ -1,13 +1,17 @@
-/** The parts of a round for what the operator of a service does. Its actions also run during all other parts. */
+/** The parts of a round for what the operator of real servers does. A service's actions also run during all other parts. */
 import { type FaultKind, HELD_KINDS } from '../../protocol/mode-chaos.ts'
 import { allows, chaosStart, hasExternalNodes, type Round } from './round.ts'
 import { faultsFor } from './round-faults.ts'
 import { busyLateLoad, LATE_LOADS, lateLoad } from './round-load.ts'
-import { changeOfLoad, changeToPatientLoad, writeBack } from './round-parts.ts'
-import { recoveryCommands } from './round-recovery.ts'
+import { changeOfLoad, changeToPatientLoad, strikeCommands, untilServed, writeBack } from './round-parts.ts'
+import { recoveryCommands, recoverySeconds } from './round-recovery.ts'
 
 /** In lengths of the first part. A fault must hit one step of an action, which takes many tries. */
 const ACTION_PART_LENGTHS = 4
+/** The single stop comes last, so that its victim is started again at once. */
+const RESTART_KINDS: readonly FaultKind[] = ['rolling-restart', 'graceful-stop']
+/** The default grace period, and a minute for the start. */
+const STOP_AND_START_SECONDS = 90
 
 export function actionPart(round: Round): string[] {
   const seconds = actionSeconds(round)
@@ -25,8 +29,33 @@ export function membershipPart(round: Round): string[] {
   return ['# A node leaves, and joins again.', ...part(round, ['membership', 'partition', 'kill', 'sleep'], load, seconds)]
 }
 
+/** One fault of each kind strikes. A rolling restart counts only once it is over. */
+export function restartPart(round: Round): string[] {
+  const faults = restartCommands(round)
+  if (faults.length === 0) return []
+  return [
+    '# The servers stop gracefully, and start again.',
+    ...changeOfLoad(round, () => lateLoad(round, LATE_LOADS.restarts, round.seconds * 1000)),
+    ...untilServed(round, 'before a graceful stop'),
+    ...faults,
+    ...changeToPatientLoad(round, 'inTurn'),
+    ...recoveryCommands(round),
+  ]
+}
+
+export function restartCommands(round: Round): string[] {
+  const kinds = RESTART_KINDS.filter((kind) => allows(round, kind))
+  if (kinds.length === 0) return []
+  return ['mark', ...strikeCommands(round, `kinds=${kinds.join(',')}`, kinds.length, restartSeconds(round)), 'chaos stop']
+}
+
 export function operatorSeconds(round: Round): number {
-  return actionSeconds(round) + membershipSeconds(round)
+  return actionSeconds(round) + membershipSeconds(round) + restartSeconds(round)
+}
+
+/** Returns the time that the restarts may take: one for each node, and one for the single stop. */
+function restartSeconds(round: Round): number {
+  return RESTART_KINDS.some((kind) => allows(round, kind)) ? (round.nodes + 1) * (STOP_AND_START_SECONDS + recoverySeconds(round)) : 0
 }
 
 function actionSeconds(round: Round): number {

@@ -10,7 +10,7 @@ import type { ChaosProfile } from '../../protocol/mode-chaos.ts'
 import { type Random, seededRandom } from '../../protocol/random.ts'
 import { LabForecast } from '../../runner/lab-forecast.ts'
 import { attempt } from '../../util/attempt.ts'
-import { actionPart, membershipPart, operatorSeconds } from './operator-parts.ts'
+import { actionPart, membershipPart, operatorSeconds, restartPart } from './operator-parts.ts'
 import { hasExternalNodes, hasLoad, type Round, type RoundSpec, roundOf } from './round.ts'
 import { crashPart, damagePart, firstPart, inTurnPart, secondPart } from './round-parts.ts'
 import { actionRecoveryCommands, actionRecoverySeconds, recoverySeconds } from './round-recovery.ts'
@@ -27,6 +27,7 @@ const PARTS = [
   extraFaultPart,
   membershipPart,
   crashPart,
+  restartPart,
   // A node with damaged files need not do what it did before.
   actionRecoveryCommands,
   damagePart,

@@ -119,7 +119,7 @@ export function longFaultLoad(round: Round, holdMs: number, turn: number, spaced
 }
 
 /** The numbers of the loads whose keys follow those of the three long faults. */
-export const LATE_LOADS = { slowEpisodes: 3, extraFault: 4, actions: 5, members: 6 } as const
+export const LATE_LOADS = { slowEpisodes: 3, extraFault: 4, actions: 5, members: 6, restarts: 7 } as const
 
 /** Returns such a load for faults of `ms`. The parts differ in length, so each has room for the most keys. */
 export function lateLoad(round: Round, turn: number, ms: number): string {

@@ -1,6 +1,7 @@
 /** The round of a protocol without operations, such as an election or gossip. Only its rules judge it. */
 
 import { formatDuration } from '../../util/units.ts'
+import { restartCommands } from './operator-parts.ts'
 import type { Round } from './round.ts'
 import { firstFaultCommand, secondFaultCommands, untilFirstFault } from './round-faults.ts'
 import { crashKinds, SECOND_PART_SHARE, strikeCommands, turnCommands } from './round-parts.ts'
@@ -13,6 +14,7 @@ const SETTLING_FAILOVERS = 2
 export function commandsWithoutLoad(round: Round): string[] {
   const { holdMs = 0 } = round
   const settle = `wait ${formatDuration(SETTLING_FAILOVERS * round.limits.failoverMs)}`
+  const restarts = restartCommands(round)
   const timeoutFault = timeoutFaultPart(round)
   return [
     settle,
@@ -37,6 +39,7 @@ export function commandsWithoutLoad(round: Round): string[] {
       'chaos stop',
       settle,
     ]),
+    ...(restarts.length === 0 ? [] : ['# The servers stop gracefully, and start again.', ...restarts, settle]),
     ...actionRecoveryCommands(round),
     ...(timeoutFault.length === 0 ? [] : [...timeoutFault, settle]),
     ...missingLongFaultPart(round),

@@ -10,7 +10,7 @@ import { labSubject, RECOVERY_SECONDS, recoveryCommands } from './round-recovery
 /** Where the lab cannot aim at a leader, further nodes get a long fault as long as all these faults together take no more than this. */
 export const LONG_TURNS_MS = 180_000
 /** No timeout of the system has a part in these kinds, so a round of them needs no long fault. */
-const UNTIMED_KINDS: readonly FaultKind[] = ['damage', 'maintenance', 'promote']
+const UNTIMED_KINDS: readonly FaultKind[] = ['damage', 'maintenance', 'promote', 'graceful-stop', 'rolling-restart']
 const USUAL_LONG_KINDS: readonly FaultKind[] = ['partition', 'sleep', 'kill']
 /** The faults of the other parts often outlast a failover that takes up to this multiple of their guess. */
 const COVERED_SLOWNESS = 2

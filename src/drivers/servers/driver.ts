@@ -17,6 +17,7 @@ import type { Secrets } from '../../secrets/secrets.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { EnvironmentFailure, NodeDidNotStart, systemReasonOf } from '../../util/io/environment-errors.ts'
 import { requireLinuxForServers } from '../../util/io/macos.ts'
+import { quotation } from '../../util/quotation.ts'
 import type { ClientConnection, ConnectionOptions, ProbeConnection } from '../../workload/client-connection.ts'
 import type { LoadPlan, OperationSource } from '../../workload/types.ts'
 import type {
@@ -51,10 +52,12 @@ import { ServerProcess } from './server-process.ts'
 import { ServerProgressRecord } from './server-progress.ts'
 import { askVersion } from './server-version.ts'
 import type { CreateSystem, Environment, MemberStatus, ServerSystem } from './types.ts'
-import { pollUntil, unlessAborted } from './waiting.ts'
+import { pollUntil, unlessAborted, withTimeout } from './waiting.ts'
 
 /** How long the final reads wait for `ServerSystem.isSettled`. Sentinel takes over 10 s to demote an old primary. */
 const SETTLE_TIMEOUT_MS = 30_000
+/** A probe of a restarted server is repeated after this time. It may have gone to a leader that is no more. */
+const SERVICE_PROBE_TIMEOUT_MS = 3_000
 /** How long the end of the cluster's start waits for each member's status. */
 const FIRST_STATUS_TIMEOUT_MS = 1_000
 
@@ -338,6 +341,26 @@ export class ServerDriver implements Driver {
 
   async repair(): Promise<readonly string[]> {
     return (await this.#system.repair?.()) ?? []
+  }
+
+  async awaitService(id: EndpointId, timeoutMs: number, signal: AbortSignal): Promise<string | null> {
+    const [host, system] = [this.#host, this.#system]
+    const findLack = async (): Promise<string | null> => {
+      if (!host.isLive(id)) return 'it does not run'
+      // A helper serves no clients, and so has no probe.
+      const probed = isNode(id) ? await withTimeout(system.probe(id, SERVICE_PROBE_TIMEOUT_MS), SERVICE_PROBE_TIMEOUT_MS) : null
+      if (probed !== null && probed.outcome !== 'ok') return probed.why ?? 'it fails the probe'
+      return (await system.isSettled?.()) === false ? 'the servers have not settled' : null
+    }
+    let lack: string | null = 'it does not answer'
+    const serves = async (): Promise<boolean> => {
+      lack = await findLack().catch((error: unknown) => quotation(messageOf(error)))
+      return lack === null
+    }
+    return pollUntil('it to serve', serves, timeoutMs, signal).then(
+      () => null,
+      () => lack,
+    )
   }
 
   async settle(signal: AbortSignal): Promise<string | null> {

@@ -1,7 +1,8 @@
 /** Controls one incarnation of a member: prepares its folder, starts its server, waits until it is ready, and polls its status. */
 
 import { setMaxListeners } from 'node:events'
-import type { LauncherContext, NodeHandle, StatusReport } from '../../cluster/node-handle.ts'
+import { constants } from 'node:os'
+import type { LauncherContext, NodeHandle, StatusReport, StopOutcome, StopRequest } from '../../cluster/node-handle.ts'
 import { signal } from '../../cluster/process/signal-target.ts'
 import { KILLED, type NodeExit, SupervisedProcess } from '../../cluster/process/supervised-process.ts'
 import type { EndpointId, ProcessQuery } from '../../protocol/machine.ts'
@@ -35,6 +36,7 @@ export interface ServerProcessOptions {
     | 'inspect'
     | 'readyTimeoutMs'
     | 'stopSignal'
+    | 'gracefulStop'
   > &
     (Pick<ServerSystem, 'command'> | Launcher)
   /** Set if `prepare` waits for the rest of the cluster. The supervisor then does not wait for the program; the owner awaits `ready`. */
@@ -74,6 +76,11 @@ const STATUS_TIMEOUT_MS = 2_000
 /** How long a server may take to obey `ServerSystem.stopSignal` before it is killed. */
 const SHUTDOWN_TIMEOUT_MS = 2_000
 
+/** As in Kubernetes. Redis alone may wait 10 s for its replicas. */
+const DEFAULT_GRACE_MS = 30_000
+/** A shell, or a Java VM, that a signal ends exits with this code plus the signal's number. */
+const SIGNAL_EXIT_BASE = 128
+
 export class ServerProcess extends SupervisedProcess implements NodeHandle {
   /** Resolves when the server is ready. Rejects with NodeDidNotStart or EnvironmentFailure. */
   readonly ready: Promise<void>
@@ -86,6 +93,7 @@ export class ServerProcess extends SupervisedProcess implements NodeHandle {
   #sleepingPids: readonly number[] = []
   #statusQuery: Promise<void> | null = null
   #statusTimer: NodeJS.Timeout | undefined
+  #hasStopSignal = false
 
   constructor(options: ServerProcessOptions) {
     super(options.onExit)
@@ -149,6 +157,31 @@ export class ServerProcess extends SupervisedProcess implements NodeHandle {
     if (query.what !== 'status' || this.state !== 'live') return null
     await this.refresh(timeoutMs)
     return this.lastReport?.status ?? null
+  }
+
+  get isStopping(): boolean {
+    return this.#hasStopSignal && !this.isDead()
+  }
+
+  /** Only the main process gets the signal. The fronts stay open until it exits, so that it can finish its work and hand over its role. */
+  async stop(request: StopRequest): Promise<StopOutcome | null> {
+    const { id, system } = this.#options
+    const program = this.#program
+    if (program === null || this.isDead()) return null
+    const own = system.gracefulStop?.(id)
+    const sent = own?.signal ?? 'SIGTERM'
+    const graceMs = request.graceMs ?? own?.graceMs ?? DEFAULT_GRACE_MS
+    this.#hasStopSignal = true
+    signal(program.pid, sent)
+    // A paused server can act on the signal only once it runs.
+    this.resume()
+    request.onSignal(id, sent)
+    const ending = await withTimeout(unlessAborted(program.exited, request.abort), graceMs).then(
+      (exit): StopOutcome['ending'] => (isCleanExit(exit, sent) ? { kind: 'clean' } : { kind: 'failed', exit: describeExit(exit) }),
+      (): StopOutcome['ending'] => ({ kind: request.abort.aborted ? 'interrupted' : 'overdue' }),
+    )
+    await this.kill()
+    return { id, signal: sent, graceMs, ending }
   }
 
   /** Ends the server at the end of the run, with the system's own signal if it has one. */
@@ -287,7 +320,7 @@ export class ServerProcess extends SupervisedProcess implements NodeHandle {
       this.state === 'starting' || explained !== undefined
         ? report
         : [describeExit(exit), ...(fatal ? [fatal.line] : lastLinesOf(output).slice(-1)).map(quotation)].join(': ')
-    const isPlanned = this.isKilled || (exit.code === 0 && this.#options.mayExit?.() === true)
+    const isPlanned = this.isKilled || this.#hasStopSignal || (exit.code === 0 && this.#options.mayExit?.() === true)
     this.end(isPlanned ? KILLED : { reason: 'crashed', why, ...(fatal && { fatal }) })
   }
 
@@ -296,6 +329,11 @@ export class ServerProcess extends SupervisedProcess implements NodeHandle {
     this.#setSleepingPids([])
     super.end(exit)
   }
+}
+
+/** A server may end itself with the signal after its shutdown, as etcd does. */
+function isCleanExit(exit: ProgramExit, sent: NodeJS.Signals): boolean {
+  return exit.code === 0 || exit.signal === sent || exit.code === SIGNAL_EXIT_BASE + constants.signals[sent]
 }
 
 function leads(status: MemberStatus | undefined): boolean {

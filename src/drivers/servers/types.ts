@@ -221,6 +221,8 @@ export interface ServerSystem {
   readonly logFiles?: RegExp
   /** The signal that ends a server at the end of the run without leaving shared memory behind. Default: SIGKILL. */
   readonly stopSignal?: NodeJS.Signals
+  /** Returns how an operator stops the member. Default: SIGTERM, and 30 s. */
+  gracefulStop?(id: EndpointId): { readonly signal?: NodeJS.Signals | undefined; readonly graceMs?: number | undefined }
   /** How long `isReady` may stay false. Default 30 s. */
   readonly readyTimeoutMs?: number
 

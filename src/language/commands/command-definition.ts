@@ -52,4 +52,4 @@ export function nodeSetCommand(name: NodeSetCommandName, traits: CommandTraits, 
 
 type PlainCommandName =
   'status' | 'nodes' | 'links' | 'ops' | 'events' | 'metrics' | 'settings' | 'report' | 'release' | 'recover' | 'undo' | 'mark' | 'quit'
-type NodeSetCommandName = 'kill' | 'wake' | 'log' | 'promote' | 'transfer' | 'honest'
+type NodeSetCommandName = 'wake' | 'log' | 'promote' | 'transfer' | 'honest'

@@ -89,6 +89,11 @@ export interface OptionSpec {
   readonly help: string
 }
 
+/** Returns the options for help and completion. One whose values the mode all refuses remains only for its error. */
+export function offeredOptions({ options }: CommandSpec): readonly OptionSpec[] {
+  return options.filter(({ kind, choices }) => kind !== 'choice' || choices?.length !== 0)
+}
+
 export interface CommandSpec {
   readonly name: string
   readonly group: CommandGroup

@@ -8,6 +8,7 @@ import { disturbanceCommands, withModeLoadMix } from './clock-disk-chaos-load-sy
 import type { CommandDefinition } from './command-definition.ts'
 import { dataCommands, withDataOptions, withOwnTimeout } from './data-syntax.ts'
 import { execCommands, execRefusal } from './exec-syntax.ts'
+import { withModeStops } from './graceful-syntax.ts'
 import { inspectionCommands } from './inspection-syntax.ts'
 import { LIE, lieCommands } from './lie-syntax.ts'
 import { membershipCommands, withAlias, withModeMembership } from './membership-syntax.ts'
@@ -84,7 +85,8 @@ function adaptCommands(mode: Mode): CommandDefinition[] {
   const isOffered = (name: string): boolean => !OPERATIONS.has(name) || has(name)
   const common = COMMANDS.filter(({ name }) => isOffered(name)).map((command) => {
     if (DATA_COMMAND_NAMES.has(command.name)) return withAlias(withOwnTimeout(withDataOptions(command, mode), mode), mode)
-    return command.name === 'load' ? withModeLoadMix(command, mode) : withStepAwaits(withModeMembership(command, mode), mode)
+    if (command.name === 'load') return withModeLoadMix(command, mode)
+    return withStepAwaits(withModeMembership(withModeStops(command, mode), mode), mode)
   })
   const commands = [
     ...withoutRefusedFaults([...common, ...tcpCommands], mode)

@@ -2,6 +2,7 @@
 
 import { type CommandDefinition, inGroup, nodeSetCommand } from './command-definition.ts'
 import type { ArgSpec } from './command-spec.ts'
+import { KILL_OPTIONS, parseKill, parseRestart, RESTART_OPTIONS } from './graceful-syntax.ts'
 import { withTimeLimitOption } from './time-limit-syntax.ts'
 
 const NODES: ArgSpec = { kind: 'nodes' }
@@ -10,14 +11,18 @@ const RESTARTS = 'restarts the nodes after this time'
 
 export const processCommands: readonly CommandDefinition[] = inGroup('processes', [
   withTimeLimitOption(
-    nodeSetCommand(
-      'kill',
-      { effect: 'fault', endedBy: ['restart'], takesTime: true },
-      'kills node processes (SIGKILL), but keeps their data on disk',
-      'kill leader',
-      'kill n1 n2',
-      'kill random(2)',
-    ),
+    {
+      name: 'kill',
+      effect: 'fault',
+      endedBy: ['restart'],
+      takesTime: true,
+      usage: ['kill S'],
+      help: 'kills node processes (SIGKILL), but keeps their data on disk',
+      examples: ['kill leader', 'kill n1 n2', 'kill random(2)'],
+      args: [NODES],
+      options: KILL_OPTIONS,
+      parse: parseKill,
+    },
     RESTARTS,
   ),
   {
@@ -29,10 +34,8 @@ export const processCommands: readonly CommandDefinition[] = inGroup('processes'
     help: 'starts nodes again with their disks; live ones are killed first',
     examples: ['restart last', 'restart dead'],
     args: [NODES],
-    options: [
-      { name: 'as', kind: 'choice', choices: ['deployment'], help: 'the copies of an application may wait or exit at their start' },
-    ],
-    parse: (cursor) => ({ name: 'restart', nodes: cursor.nodes(), ...(cursor.text('as') === 'deployment' && { isDeployment: true }) }),
+    options: RESTART_OPTIONS,
+    parse: parseRestart,
   },
   withTimeLimitOption(
     {

@@ -10,6 +10,8 @@ import {
   type NamedRole,
   type ProbeSpec,
   type RoleSpec,
+  STOP_SIGNALS,
+  type StopSpec,
 } from './service-spec.ts'
 import {
   readCommand,
@@ -25,7 +27,7 @@ import { optionalKeys, readInteger, readPorts, readWithin, readWords } from './v
 
 /** The keys that a role takes from the top level unless it has its own. */
 const INHERITED_KEYS = [
-  ...['ports', 'peers', 'members', 'start', 'install', 'env', 'files', 'init', 'after-start'],
+  ...['ports', 'peers', 'members', 'start', 'install', 'env', 'files', 'init', 'after-start', 'stop'],
   ...['ready', 'health', 'leader', 'leaders', 'settled', 'promote', 'switchover', 'actions', 'leave', 'join'],
 ]
 export const NODE_KEYS = ['nodes', 'setup', ...INHERITED_KEYS]
@@ -141,6 +143,7 @@ function readRole(
   const members = optional('members', (field) => readList(field, entry, '"{name}={front}:{port.peer}"'))
   const install = optional('install', (field) => excerpt(field.text('the command that installs the server'), 200))
   const afterStart = optional('after-start', (field) => readAction(field, node, []))
+  const stop = optional('stop', readStop)
   const role: RoleSpec = {
     nodes: optional('nodes', (field) => readInteger(field, 1, MAX_SERVICE_NODES)) ?? defaultNodes,
     ports,
@@ -156,6 +159,7 @@ function readRole(
     files: optional('files', (field) => readFiles(field, node)) ?? {},
     init: optional('init', command),
     ...(afterStart !== null && { afterStart }),
+    ...(stop !== null && { stop }),
     ...readSetup(fields.get('setup'), node),
     promote: optional('promote', command),
     switchover: optional('switchover', (field) =>
@@ -193,6 +197,17 @@ function readSetup(field: Field | undefined, scope: Scope): Pick<RoleSpec, 'setu
     setup: optional('run', (run) => readCommand(run, scope)) ?? field.fail(`${field.label} takes ${expected}`),
     setupWithinMs: optional('within', readWithin),
   }
+}
+
+function readStop(field: Field): StopSpec {
+  const optional = optionalKeys(field.map('a signal and a time limit, such as { signal: SIGINT, within: 1m }', ['signal', 'within']))
+  return { signal: optional('signal', readSignal) ?? undefined, graceMs: optional('within', readWithin) ?? undefined }
+}
+
+function readSignal(field: Field): StopSpec['signal'] {
+  const expected = `one of ${STOP_SIGNALS.join(', ')}`
+  const text = field.text(expected)
+  return STOP_SIGNALS.find((name) => name === text.toUpperCase()) ?? field.fail(`${field.label} takes ${expected}, not ${excerpt(text)}`)
 }
 
 function readLeaders(field: Field, hasProbe: boolean): number | 'any' {

@@ -51,6 +51,15 @@ export interface MemberChangeSpec extends ActionSpec {
   readonly afterStart?: ActionSpec
 }
 
+/** The signals that a server can catch, and by which servers are usually stopped. */
+export const STOP_SIGNALS = ['SIGTERM', 'SIGINT', 'SIGQUIT', 'SIGHUP', 'SIGUSR1', 'SIGUSR2', 'SIGWINCH'] as const
+
+/** How an operator stops a server. The driver has the defaults. */
+export interface StopSpec {
+  readonly signal: (typeof STOP_SIGNALS)[number] | undefined
+  readonly graceMs: number | undefined
+}
+
 /** How to run and ask the nodes of one role. */
 export interface RoleSpec {
   readonly nodes: number
@@ -74,6 +83,7 @@ export interface RoleSpec {
   readonly init: CommandTemplate | null
   /** Runs after each start of a node's server. The node counts as started only once it has succeeded. */
   readonly afterStart?: ActionSpec
+  readonly stop?: StopSpec
   /** Runs once, for the first node, when all nodes of a new cluster are ready. */
   readonly setup: CommandTemplate | null
   /** The time limit of `setup`. Default: that of every tool. */

@@ -58,9 +58,9 @@ test.each(
 })
 
 test.each([
-  ['raft', {}, 'disconnect promote lie damage'],
-  ['raft', { nodes: '1' }, 'partition one-way disconnect wipe maintenance promote lie damage'],
-  ['dynamo', { w: '1' }, 'disconnect wipe maintenance promote lie damage'],
+  ['raft', {}, 'disconnect promote lie damage graceful-stop rolling-restart'],
+  ['raft', { nodes: '1' }, 'partition one-way disconnect wipe maintenance promote lie damage graceful-stop rolling-restart'],
+  ['dynamo', { w: '1' }, 'disconnect wipe maintenance promote lie damage graceful-stop rolling-restart'],
   ['postgres', {}, 'one-way wipe dup clock disk membership lie damage'],
   ['redis', { persistence: 'off' }, 'one-way powercut wipe dup clock disk membership promote lie damage'],
 ])('%s with %j gets no %s', async (name, given, kinds) => {
@@ -196,6 +196,19 @@ test("flags replace the service file's choices, in every part", async () => {
   expect(loads.map(({ firstKey }) => firstKey)).toEqual([undefined, undefined, 8, 22, 22, 29, 29, 36, 36])
   expect(new Set(startsOf(round, 'chaos').flatMap(({ kinds }) => kinds))).toEqual(new Set(['sleep', 'kill']))
   expect(commandsOf(round).flatMap(({ name, ms }) => (name === 'wait' ? ms : []))).toEqual([5000, 2000, 1000, 1000, 1000])
+})
+
+test.each([
+  ['raft', undefined, []],
+  ['etcd', undefined, ['rolling-restart', 'graceful-stop']],
+  ['etcd', ['kill', 'graceful-stop'], ['graceful-stop']],
+])('the last faults of a round of %s with the faults %j are the restarts %j', async (name, faults, expected) => {
+  const [round] = await rounds(name, {}, 1, { choices: { faults } })
+  expect(
+    startsOf(round, 'chaos')
+      .at(-1)
+      .kinds.filter((kind) => kind !== 'kill'),
+  ).toEqual(expected)
 })
 
 const heldOf = (round) => startsOf(round, 'chaos').flatMap(({ kinds, holdMs }) => (holdMs === undefined ? [] : `${kinds} ${holdMs}`))

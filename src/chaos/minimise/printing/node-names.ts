@@ -20,7 +20,8 @@ export function hasRoles({ topology }: Mode): boolean {
 export function withPlainRepairs(script: Script): Script {
   return mapSteps(script, (step) => {
     const ofAll = REPAIRS_OF_ALL[step.command.name]
-    if (step.role !== 'repair' || ofAll === undefined) return {}
+    // A graceful restart may also stop nodes that run.
+    if (step.role !== 'repair' || ofAll === undefined || step.command.options.as === 'graceful') return {}
     const active = faultsInForce(script.steps.slice(0, script.steps.indexOf(step)))
     const ofKind = active.filter(({ command }) => isEndedBy(command.name, step.command.name))
     const named = endpointsOf(step.command)

@@ -58,6 +58,8 @@ function lineOf({ role, command, isBackground }: Step, watch: Watch | undefined)
   }
   // A corrected server may log other lines.
   if (role === 'wait') return { text: printCommand(command), acceptsAnyAnswer: false, unprepared: 'the servers did not reach this step' }
-  const isOfOperator = changesMembership(command) || (role === 'action' && !OF_THE_LAB.includes(command.name))
+  // A server that does not serve ends a rolling restart, and the lab's check must then judge it.
+  const isRolling = command.options.as === 'rolling'
+  const isOfOperator = isRolling || changesMembership(command) || (role === 'action' && !OF_THE_LAB.includes(command.name))
   return { text: printCommand(command) + (isBackground ? ' &' : ''), acceptsAnyAnswer: role === 'request' || isOfOperator }
 }

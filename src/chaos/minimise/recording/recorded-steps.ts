@@ -75,7 +75,7 @@ function otherStepOf(event: LabEvent, mode: Mode): UnpairedStep | null {
   if (!parsed.ok || outcome === 'refused') return null
   const inner = innermostCommand(parsed.command)
   // A restart in which the node crashes has no event of a repair, but a replay needs it.
-  const role = inner.name === 'restart' && outcome === 'fail' ? 'repair' : roleOf(inner)
+  const role = inner.name === 'restart' && inner.effect === 'repair' && outcome === 'fail' ? 'repair' : roleOf(inner)
   // A `leave` of chaos that has failed does not undo its `join`.
   const isFailedChange = author === 'chaos' && outcome === 'fail' && changesMembership(partsOf(inner))
   if (role === null || isFailedChange) return null

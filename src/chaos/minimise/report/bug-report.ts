@@ -43,6 +43,13 @@ const COMMAND_MEANINGS = {
   powercut: "Its `powercut` is a SIGKILL, after which it removes from the server's files data that were not synced to the disk.",
 }
 
+/** The same for the values of `as=`. A command with one of these does not have its usual meaning. */
+const MANNER_MEANINGS = {
+  graceful: 'With `as=graceful`, it stops a server by its stop signal, usually SIGTERM, and waits for the exit.',
+  rolling:
+    'Its `restart as=rolling` stops one server after another by its stop signal, usually SIGTERM, starts it, and waits until it serves.',
+}
+
 export interface BugReport {
   readonly text: string
   /** All files of its folder. */
@@ -121,9 +128,10 @@ function namedActions({ why }: Finding, { actions }: RunRecord): string[] {
 
 function introduction({ check }: Finding, { lab: { script } }: BugReportInput): string[] {
   const demand = checkers.get(check)?.help
+  const used = script.steps.map(({ command: { name, options } }) => (Object.hasOwn(MANNER_MEANINGS, options.as ?? '') ? options.as : name))
   const sentences = [
     'Splitbrain is a test tool. It starts a cluster, sends it requests, injects faults, and checks the answers.',
-    ...Object.entries(COMMAND_MEANINGS).flatMap(([name, text]) => (script.steps.some(({ command }) => command.name === name) ? text : [])),
+    ...Object.entries({ ...COMMAND_MEANINGS, ...MANNER_MEANINGS }).flatMap(([word, text]) => (used.includes(word) ? text : [])),
     ...(demand === undefined ? [] : [`What this check expects: ${demand}.`]),
   ]
   return filledLines(sentences.join(' ').split(' '))

@@ -103,6 +103,8 @@ export function createPostgresSystem(host: ServerHost): ServerSystem {
     logFiles: /\/pg_wal\/[0-9A-F]{24}$/,
     refusesRoot: true,
     stopSignal: 'SIGQUIT',
+    // This is the fast shutdown. After SIGTERM, the server would wait for its clients to leave ("Shutting Down the Server" in its manual).
+    gracefulStop: () => ({ signal: 'SIGINT' }),
     async prepare(id, { isClusterStart }) {
       // The member's folder as a whole is no guide: `set` and `promote` write a configuration into it even after a wipe.
       const isEmpty = !folders.hasData(id)

@@ -161,6 +161,8 @@ export function createServiceSystem(host: ServerHost): ServerSystem {
     command: (id) => templates.nodeCommand(templates.roleOf(id).start, id),
     ...(version !== undefined && { versionCommand: (id) => templates.nodeCommand(version, id) }),
 
+    gracefulStop: (id) => templates.roleOf(id).stop ?? {},
+
     afterStart(id) {
       const { afterStart } = templates.roleOf(id)
       return afterStart && { command: templates.nodeCommand(afterStart.command, id), timeoutMs: afterStart.withinMs }

@@ -13,6 +13,8 @@ import { type CommandScope, endingHint, type ResolvedSet, rememberLastTargets, r
 import { noteOnce, withReportedNote } from '../../context/reported-note.ts'
 import { type CommandOutcome, ok, Refusal } from '../../run/command-outcome.ts'
 import { faultRecord } from './fault-records.ts'
+import { describeSignals, refuseAppCopies, stopGracefully, withStopNote } from './graceful-stop.ts'
+import { restartInTurn } from './rolling-restart.ts'
 import { recordForUndo, recordNodeFault } from './undo-command.ts'
 
 type State = NodeView['state']
@@ -31,6 +33,11 @@ const APPLICABLE_STATES: Readonly<Record<ProcessCommand['name'], readonly State[
 
 export async function executeProcess(scope: CommandScope, command: ProcessCommand & CommandTraits): Promise<CommandOutcome> {
   const resolved = await resolveProcesses(scope, command.nodes)
+  if ('graceful' in command) refuseAppCopies(resolved.ids)
+  if ('rolling' in command) {
+    const { targets, skipped } = selectTargets(scope, command, resolved)
+    return restartInTurn(scope, command, targets, describeSkipped(skipped))
+  }
   // Check the node states under the lock, so that two concurrent commands cannot both claim the same transition.
   const execute = () => scope.run.turns.runExclusive(resolved.ids, () => perform(scope, command, resolved))
   const workload = scope.run.mode.data?.http
@@ -42,12 +49,14 @@ export async function executeProcess(scope: CommandScope, command: ProcessComman
 async function perform(scope: CommandScope, command: ProcessCommand & CommandTraits, resolved: ResolvedSet): Promise<CommandOutcome> {
   const { run } = scope
   const { targets, skipped } = selectTargets(scope, command, resolved)
-  if (command.name === 'restart' && command.isDeployment === true) return deploy(scope, targets)
+  if ('isDeployment' in command) return deploy(scope, targets)
   const whyNoPowerCut = command.name === 'powercut' && run.mode.driver !== undefined ? await run.cluster.whyNoPowerCut() : null
   if (whyNoPowerCut !== null) throw new Refusal(`powercut does not work here: ${whyNoPowerCut}`)
   const names = targets.join(' ')
   const who = targets.map((id) => describeNode(scope, id)).join(' ')
   const before = new Map(targets.map((id) => [id, run.cluster.stateTokenOf(id)]))
+  const graceful = 'graceful' in command ? command.graceful : undefined
+  const stops = graceful === undefined ? [] : await stopGracefully(scope, targets, graceful)
   const lossText = await apply(scope, command, targets)
   // Record the fault only after it has taken effect, so that the history never shows a fault before it happened.
   run.recordFault(faultRecord(command.name, targets))
@@ -55,10 +64,14 @@ async function perform(scope: CommandScope, command: ProcessCommand & CommandTra
     rememberLastTargets(scope, targets)
     recordReversal(scope, command, before)
   }
-  const notes = skipped.length === 0 ? '' : `; skipped ${skipped.join(', ')}`
-  const outcome = ok(`${actionText(scope, command, who)}${lossText}${notes}${undoHint(scope, command, names)}`)
+  const text = `${actionText(scope, command, who)}${describeSignals(stops)}${lossText}${describeSkipped(skipped)}`
+  const outcome = withStopNote(scope, ok(`${text}${undoHint(scope, command, names)}`), stops)
   const message = command.name === 'sleep' && scope.timeLimit === undefined ? numberAsNodeNote(command.nodes.text, targets) : null
   return message === null ? outcome : withReportedNote(scope, outcome, { code: 'sleep-number', message })
+}
+
+function describeSkipped(skipped: readonly string[]): string {
+  return skipped.length === 0 ? '' : `; skipped ${skipped.join(', ')}`
 }
 
 async function deploy(scope: CommandScope, targets: readonly EndpointId[]): Promise<CommandOutcome> {
@@ -159,6 +172,7 @@ const PAST_TENSE: Readonly<Record<ProcessCommand['name'], string>> = {
 function actionText({ timeLimit }: CommandScope, command: ProcessCommand, who: string): string {
   if (command.name === 'sleep' && timeLimit !== undefined) return `put ${who} to sleep for ${timeLimit.ms / 1000} s`
   if (command.name === 'wipe' && command.amnesiac) return `wiped ${who}; it forgot its votes but will vote again (unsafe on purpose)`
+  if (command.name === 'kill' && command.graceful !== undefined) return `stopped ${who}`
   return `${PAST_TENSE[command.name]} ${who}`
 }
 
@@ -187,8 +201,8 @@ function selectTargets(
   const gone = resolved.exact.find((id) => !states.has(id))
   // The node left the cluster while this command waited for the node's lock.
   if (gone !== undefined) throw new Refusal(`${gone} is no longer in the cluster; the nodes are ${run.cluster.ids.join(' ')}`)
-  const isApplicable = (id: EndpointId): boolean =>
-    states.has(id) && APPLICABLE_STATES[command.name].includes(effectiveState(states.get(id)))
+  const applicable: readonly State[] = 'rolling' in command ? ['live', 'asleep'] : APPLICABLE_STATES[command.name]
+  const isApplicable = (id: EndpointId): boolean => states.has(id) && applicable.includes(effectiveState(states.get(id)))
   const wrong = resolved.exact.find((id) => !isApplicable(id))
   if (wrong !== undefined) throw new Refusal(`${wrong} is ${states.get(wrong)}${refusalHint(command.name, states.get(wrong))}`)
   const targets = resolved.ids.filter(isApplicable)

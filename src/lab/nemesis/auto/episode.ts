@@ -37,6 +37,8 @@ const SCRIPTS: Readonly<Record<FaultKind, FaultScript>> = {
   promote: operator.failOver,
   lie: node.lie,
   damage: node.damage,
+  'graceful-stop': node.stopGracefully,
+  'rolling-restart': operator.restartInTurn,
 }
 
 /** How many failovers a fault waits for a new leader. A system that states no timeouts may take much longer than the guess. */
@@ -147,10 +149,10 @@ export class Episode {
     const undos: Undo[] = []
     /** When each kind began to strike. */
     const struck = new Map<FaultKind, number>()
-    const noteStruck = (one: FaultKind): void => {
+    const noteStruck = (one: FaultKind, sinceMs = run.clock.nowMs()): void => {
       if (struck.has(one)) return
       run.events.emit('chaos', undefined, { struck: one, ...(this.#plan.victims === 'each' && { isTurn: true }) })
-      struck.set(one, run.clock.nowMs())
+      struck.set(one, sinceMs)
     }
     const scope: FaultScope = {
       run,
@@ -171,7 +173,8 @@ export class Episode {
         return true
       },
       act: async (action, command) => {
-        if (await this.#runner.act(action, command)) noteStruck(kind)
+        const beganMs = run.clock.nowMs()
+        if (await this.#runner.act(action, command)) noteStruck(kind, beganMs)
       },
       addFault: (...kinds) => scope.addFaultAt(victim, ...kinds),
       addFaultAt: (target, ...kinds) => {

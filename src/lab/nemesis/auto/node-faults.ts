@@ -1,5 +1,6 @@
 /** The scripts of the faults of processes, clocks and disks. */
 
+import { isAppCopy } from '../../../application/app-spec.ts'
 import { commandOn } from '../../../language/command-parts.ts'
 import { compareIds, isNode } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
@@ -31,6 +32,12 @@ async function stop(scope: FaultScope, command: string, ids: readonly EndpointId
 
 export function kill(scope: FaultScope): Promise<void> {
   return stop(scope, 'kill', drawVictims(scope, CHANCE.killsOne))
+}
+
+/** It stops one server only, since some clusters need an operator after all their servers have shut down, as Galera does. */
+export function stopGracefully(scope: FaultScope): Promise<void> {
+  const { run, random, victim } = scope
+  return stop(scope, 'kill', [isAppCopy(victim) ? random.pick(run.cluster.ids) : victim], ' as=graceful')
 }
 
 /** If the victim is also cut off, it wakes to its clients' requests, and to no message that says what has changed. */

@@ -1,8 +1,8 @@
-/** The scripts of what an operator does to a cluster: changes of membership, planned changes of roles, and a manual failover. */
+/** The scripts of what an operator does to a cluster: changes of membership, planned changes of roles, a rolling restart, and a manual failover. */
 import type { Operator } from '../../../drivers/operator.ts'
 import { commandOn, commandParts } from '../../../language/command-parts.ts'
 import { isNode, nodeIds } from '../../../protocol/endpoint-ids.ts'
-import { leadersOf } from '../../context/cluster-roles.ts'
+import { leadersOf, liveProcesses } from '../../context/cluster-roles.ts'
 import type { FaultScope } from './fault-scope.ts'
 import { separate } from './network-faults.ts'
 import { CHANCE, FAILOVERS } from './tuning.ts'
@@ -48,6 +48,12 @@ export async function maintain({ random, limits, inject, wait }: FaultScope): Pr
   const { command, undo } = random.pick(limits.profile.maintenance ?? [])
   // The mode's own commands name no endpoint, so the line stays whole.
   if (await inject(command, undo === undefined ? undefined : commandParts(undo))) await wait(FAILOVERS.afterMaintenance)
+}
+
+/** A server that does not serve again ends it, and the checks of recovery then judge that server. */
+export async function restartInTurn({ run, act }: FaultScope): Promise<void> {
+  const running = liveProcesses(run).filter(isNode)
+  if (running.length > 0) await act('rolling-restart', `restart ${running.join(' ')} as=rolling`)
 }
 
 /** Cuts off or kills the leader, and promotes a follower unless the system has done so itself. */

@@ -14,6 +14,8 @@ import { AMOUNT, CHANCE, FAILOVERS } from './tuning.ts'
 
 /** The kinds that take effect at once, and so can hit a moment. */
 const INSTANT_KINDS: readonly FaultKind[] = ['partition', 'one-way', 'kill', 'sleep', 'powercut']
+/** The kinds that take the lab several steps on real servers. */
+const SERVER_PROCEDURES: readonly FaultKind[] = ['maintenance', 'membership', 'rolling-restart']
 /** A calm period lasts until this many operations have succeeded. */
 const CALM_OPERATIONS = 10
 
@@ -114,7 +116,7 @@ function planEpisode(run: Run, limits: SystemLimits, turn: Turn, random: Random)
   const main = mainKinds[index % mainKinds.length] ?? 'delay'
   const instantKinds = swarm.filter((kind) => INSTANT_KINDS.includes(kind))
   // The lab itself carries out these procedures, and a fault in their middle would test the lab instead of the system.
-  const isAlone = isPlain || main === 'promote' || ((main === 'maintenance' || main === 'membership') && run.mode.driver !== undefined)
+  const isAlone = isPlain || main === 'promote' || (SERVER_PROCEDURES.includes(main) && run.mode.driver !== undefined)
   // A power cut loses only what is not synced yet, which is little unless the disks are slow.
   const needed: FaultKind[] = main === 'powercut' && limits.excluded.disk === undefined ? ['disk'] : []
   const hasFollowUps = !isAlone && victims === undefined

@@ -1,5 +1,6 @@
 /** Derives from a mode which kinds of fault `faults=auto` may use, and how long a failover takes. */
 
+import { whyNoGracefulStop } from '../../../language/commands/graceful-syntax.ts'
 import { faultRefusal } from '../../../language/commands/refused-faults.ts'
 import type { Mode, Settings } from '../../../protocol/mode.ts'
 import { type ChaosProfile, DRAWN_KINDS, FAULT_KINDS, type FaultKind } from '../../../protocol/mode-chaos.ts'
@@ -95,6 +96,9 @@ function whyExcluded(
     case 'damage':
       if (mode.faults?.transport !== 'tcp') return 'chaos damages only the files of real servers'
       return unless(nodes >= MIN_NODES_FOR_MINORITY, NO_MINORITY)
+    case 'graceful-stop':
+    case 'rolling-restart':
+      return whyNoGracefulStop(mode)
     default:
       return undefined
   }
