@@ -3,6 +3,7 @@ import { appendFileSync, cpSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { measureFailover } from '../../../src/chaos/rounds/failover-measurement.ts'
+import { roundAsGiven } from '../../../src/chaos/rounds/round.ts'
 import { optionsFromSettings } from '../../../src/lab/run/options-from-settings.ts'
 import { loadMode } from '../../../src/modes/load-mode.ts'
 import { skipIfStalled } from '../../stalls.ts'
@@ -64,8 +65,8 @@ describe.runIf(process.platform === 'linux')('a service with a long timeout', { 
   async function reactionOf(lines, settings) {
     const baseDir = serviceWith(lines)
     const options = optionsFromSettings(await loadMode(join(baseDir, 'service.yaml')), settings)
-    const load = 'load start clients=4 rate=20/s timeout=20s mix=put:50,get:50'
-    return measureFailover({ ...options, baseDir, patience: 2, attach: false }, load, new AbortController().signal)
+    const round = roundAsGiven({ mode: options.mode, settings, checks: [], seed: 1 })
+    return measureFailover({ ...options, baseDir, patience: 2, attach: false }, round, new AbortController().signal)
   }
 
   const UNREPLICATED = [{ name: 'replication', value: 'none' }]

@@ -25,6 +25,14 @@ describe.runIf(process.platform === 'linux')('short labs', { timeout: 1_500_000 
     expect(result.shortLabs[0].covered).toBe(8)
   })
 
+  test('pass on a single node, at steps that have no random name', { tags: 'deep' }, async () => {
+    const { code, err, result } = await operatedService({}, 'compaction').splitbrain(`${CHAOS} --short-labs 4`)
+    expect([code, result.warnings], err).toEqual([0, undefined])
+    const [{ steps, covered }] = result.shortLabs
+    expect(steps.slice(0, 3)).toEqual(['n1 "compaction begins"', 'n1 "segments retired"', 'n1 "snapshot written"'])
+    expect(covered).toBe(4)
+  })
+
   test('replace the commands of a long round when it is shrunk', { tags: 'deep' }, async () => {
     const { dir, splitbrain } = operatedService()
     const { code, err, suite } = await splitbrain(`${CHAOS} --short-labs 0 --faults kill,delay --set flaw=unsafe-compaction --minimise`)
