@@ -34,7 +34,8 @@ describe.runIf(process.platform === 'linux')('actions-recover', () => {
   })
 
   test('leaves out of a round the actions that succeed only once, also once at each node', { tags: 'deep', timeout: 900_000 }, async () => {
-    const actions = { upgrade: ['mkdir', '{dir}/upgraded'], migrate: ['mkdir', '{n1.dir}/migrated'], tidy: ['true'] }
+    const once = (folder) => ({ run: ['mkdir', folder], within: '5s' })
+    const actions = { upgrade: once('{dir}/upgraded'), migrate: once('{n1.dir}/migrated'), tidy: ['true'] }
     const { dir, splitbrain } = operatedService({ actions })
     const { code, err, suite } = await splitbrain('chaos --mode ./service.yaml --seed 1 --rounds 1 --short-labs 0 --faults kill')
     expect([code, verdictOf(suite)], err).toEqual([0, 'valid'])
