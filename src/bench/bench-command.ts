@@ -9,6 +9,7 @@ import { benchJobs } from './load-balancing/policy-comparison.ts'
 import { benchMaelstrom } from './maelstrom/router-speed.ts'
 import { benchPage, FULL_PAGE, QUICK_PAGE } from './page/page-speed.ts'
 import { benchRaft } from './raft-throughput.ts'
+import { benchDatagramRelay } from './relay/datagram-relay-delay.ts'
 import { benchTcpRelay } from './relay/tcp-relay-overhead.ts'
 import { benchUdpRelay } from './relay/udp-relay-overhead.ts'
 import { benchSearch, FULL_SEARCH, QUICK_SEARCH } from './search.ts'
@@ -52,7 +53,10 @@ const BENCHES: Readonly<Record<string, (print: Print) => Promise<void>>> = {
   nodes: benchNodes,
   screen: benchScreen,
   maelstrom: benchMaelstrom,
-  relay: benchTcpRelay,
+  relay: async (print) => {
+    await benchTcpRelay(print)
+    await benchDatagramRelay(print)
+  },
   servers: benchServers,
   app: benchAppStart,
   explore: benchExplore,

@@ -7,7 +7,15 @@ import { RelaySocket } from '../../runtime/process/udp/relay-socket.ts'
 import { LOOPBACK, openSocket } from '../../util/io/udp-socket.ts'
 import { quantileOfSorted } from '../../util/percentile.ts'
 import { answerTcpTraffic } from './tcp-traffic.ts'
-import type { ForwardRequest, RelayWorkerRole, TcpTrafficRequest, TrafficRequest, TrafficResult } from './worker-messages.ts'
+import { answerUdpTraffic } from './udp-round-trips.ts'
+import type {
+  ForwardRequest,
+  RelayWorkerRole,
+  TcpTrafficRequest,
+  TrafficRequest,
+  TrafficResult,
+  UdpTrafficRequest,
+} from './worker-messages.ts'
 
 /** Number of pings that each endpoint keeps in flight when the ping rate is not limited. */
 const WINDOW = 8
@@ -108,6 +116,8 @@ if ((workerData as RelayWorkerRole) === 'bare-relay') {
   port.on('message', async (request: ForwardRequest) => port.postMessage(await forward(request)))
 } else if ((workerData as RelayWorkerRole) === 'tcp-traffic') {
   port.on('message', async (request: TcpTrafficRequest) => port.postMessage(await answerTcpTraffic(request)))
+} else if ((workerData as RelayWorkerRole) === 'udp-traffic') {
+  port.on('message', async (request: UdpTrafficRequest) => port.postMessage(await answerUdpTraffic(request)))
 } else {
   const traffic = new TrafficGenerator()
   port.on('message', async (request: TrafficRequest) => {

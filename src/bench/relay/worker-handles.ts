@@ -2,7 +2,14 @@
 import { once } from 'node:events'
 import { Worker } from 'node:worker_threads'
 import { bundlePath } from '../../util/io/bundle-paths.ts'
-import type { ForwardRequest, RelayWorkerRole, TcpTrafficRequest, TrafficRequest, TrafficResult } from './worker-messages.ts'
+import type {
+  ForwardRequest,
+  RelayWorkerRole,
+  TcpTrafficRequest,
+  TrafficRequest,
+  TrafficResult,
+  UdpTrafficRequest,
+} from './worker-messages.ts'
 
 /** Endpoints in a worker thread that ping each other through a relay. */
 export interface RelayTraffic {
@@ -34,7 +41,10 @@ export function startWorker(role: RelayWorkerRole): Worker {
 }
 
 /** Sends one request to the worker and awaits the reply. Rejects if the worker fails. Calls must not overlap. */
-export async function callWorker<T>(worker: Worker, message: ForwardRequest | TrafficRequest | TcpTrafficRequest): Promise<T> {
+export async function callWorker<T>(
+  worker: Worker,
+  message: ForwardRequest | TrafficRequest | TcpTrafficRequest | UdpTrafficRequest,
+): Promise<T> {
   const replied = once(worker, 'message')
   worker.postMessage(message)
   const [reply] = await replied

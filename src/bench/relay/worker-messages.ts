@@ -1,6 +1,6 @@
 /** Messages between the relay benchmark and its two worker threads. */
 
-export type RelayWorkerRole = 'bare-relay' | 'traffic' | 'tcp-traffic'
+export type RelayWorkerRole = 'bare-relay' | 'traffic' | 'tcp-traffic' | 'udp-traffic'
 
 /** Tells the baseline relay which endpoint ports to forward to. It replies with the relay port for each, in the same order. */
 export interface ForwardRequest {
@@ -31,4 +31,13 @@ export interface TrafficResult {
 export type TcpTrafficRequest = { readonly host: string; readonly port: number } & (
   | { readonly type: 'listen' }
   | { readonly type: 'run'; readonly connections: number; readonly bytes: number; readonly ms: number }
+)
+
+/**
+ * A request to the UDP traffic generator. `listen` starts its echo server. `run` sends one ping after another from a socket that is bound
+ * to the host `from`, and is answered with the median round trip in milliseconds.
+ */
+export type UdpTrafficRequest = { readonly host: string; readonly port: number } & (
+  | { readonly type: 'listen' }
+  | { readonly type: 'run'; readonly from: string; readonly ms: number }
 )
