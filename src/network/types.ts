@@ -113,7 +113,7 @@ export interface NetworkTrace {
   readonly records: readonly TraceRecord[]
   /** How many records were overwritten unread since the last call. */
   readonly lost: number
-  /** The exact counts of the whole run by message type. Only a network that reads every message has them. */
+  /** The exact counts of the whole run by message type. Maelstrom's router has them, and the TCP relay for datagrams. */
   readonly totals?: readonly (readonly [type: string, sent: number, lost: number])[]
 }
 

@@ -33,7 +33,7 @@ export function sumCounter(all: readonly MetricCounters[], name: string): number
   return SPARSE_COUNTER_PREFIXES.some((prefix) => name.startsWith(prefix)) ? 0 : null
 }
 
-const SPARSE_COUNTER_PREFIXES = ['dropped-', 'messages-out-', 'links-dropped-']
+const SPARSE_COUNTER_PREFIXES = ['dropped-', 'messages-out-', 'links-dropped-', 'links-datagrams-']
 
 function flattenCounters(prefix: string, numbers: Readonly<Record<string, unknown>>): Map<string, number> {
   const out = new Map<string, number>()

@@ -68,10 +68,13 @@ const ROLE_ALIASES: NonNullable<LeaderLabels['aliases']> = new Map([
 const OWN_FILES =
   'the servers write their files themselves, so the lab cannot intercept their writes. Use "disk flip", "disk truncate" or "disk restore"'
 
-const REFUSED_FAULTS: Readonly<Record<string, string>> = {
+const DATAGRAM_FAULTS: Readonly<Record<string, string>> = {
   dup: 'TCP discards duplicates, so a server never sees one',
   reorder: 'TCP delivers the bytes of a connection in order',
   corrupt: 'TCP discards a damaged packet and sends it again, so a server never sees the damage. Use the link fault "loss" instead',
+}
+
+const REFUSED_FAULTS: Readonly<Record<string, string>> = {
   'disk slow': OWN_FILES,
   'disk full': OWN_FILES,
   'disk fail': OWN_FILES,
@@ -101,6 +104,8 @@ function modeOfServers(spec: Omit<ServerModeSpec, 'app'>): Mode {
     recoveryTime = RECOVERY_TIME_SETTING.defaultValue,
     ...own
   } = spec
+  // Only a service file's servers may use UDP.
+  const hiddenByTcp = driver === 'service' ? {} : DATAGRAM_FAULTS
   const labels = words === null ? null : { ...DEFAULT_LEADER_LABELS, aliases: ROLE_ALIASES, ...words }
   return {
     name,
@@ -120,7 +125,7 @@ function modeOfServers(spec: Omit<ServerModeSpec, 'app'>): Mode {
     ...own,
     subjects: [...serverSubjects(labels, columns), ...(own.subjects ?? [])],
     topology: { defaultNodeCount: 3, ...(labels !== null && { leaderLabels: labels }), ...own.topology },
-    faults: { ...own.faults, refused: { ...REFUSED_FAULTS, ...own.faults?.refused }, transport: 'tcp' },
+    faults: { ...own.faults, refused: { ...hiddenByTcp, ...REFUSED_FAULTS, ...own.faults?.refused }, transport: 'tcp' },
     health: {
       predict: needsMajority ? predictMajorityHealth : predictHealth,
       ...(needsMajority && { faultTolerance: (nodes: number) => nodes - majorityOf(nodes) }),

@@ -95,6 +95,7 @@ function chaosProfileOf(spec: ServiceSpec, canPromote: boolean): ChaosProfile {
   return {
     ...chaos,
     needsFailoverTime: true,
+    excluded: { dup: 'TCP discards duplicates. For a server that uses UDP, type the link fault "dup" yourself' },
     choices: { ...chaos?.choices, failoverMs },
     ...(client !== null && { offered: operations, checks }),
     onRequest: Object.fromEntries(unpromised.map((kind) => [kind, 'the key "survives" of the service file does not list it'])),

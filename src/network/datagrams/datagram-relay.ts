@@ -43,8 +43,9 @@ export class DatagramRelay {
   readonly bypass: DatagramBypass
   /** How many datagrams came from a sender that could not be identified. */
   strangers = 0
+  /** The counts of the whole run, with those of unknown senders. */
+  readonly totals = { passed: 0, dropped: 0 }
   readonly #options: DatagramRelayOptions
-  readonly #members = new Set<EndpointId>()
   readonly #deadMembers = new Set<EndpointId>()
   readonly #standIns: StandIns
   readonly #lookup: SenderLookup
@@ -76,10 +77,7 @@ export class DatagramRelay {
   listen(address: SocketAddress, from: EndpointId | null, to: EndpointId): void {
     const real = { host: this.#options.addresses.real(to), port: address.port }
     this.#standIns.listen(address, from, { owner: to, address: real })
-    if (from !== null) return
-    this.bypass.declare(to, real)
-    this.#members.add(to)
-    this.#links.apply(this.#unknownLinks([]), this.#options.nowMs())
+    if (from === null) this.bypass.declare(to, real)
   }
 
   /** Call it before the member's server is spawned. */
@@ -95,7 +93,7 @@ export class DatagramRelay {
   }
 
   apply(updates: readonly LinkUpdate[], nowMs: number): void {
-    if (this.#members.size === 0) return
+    if (this.#standIns.isEmpty) return
     this.#links.apply([...updates, ...this.#unknownLinks(updates)], nowMs)
     this.#timer.set(this.#links.nextAtMs)
   }
@@ -123,14 +121,15 @@ export class DatagramRelay {
   }
 
   /**
-   * Returns the rules for unknown senders, as they are after `updates`. Such a sender could be anyone. So it is cut off from each member that
+   * Returns the rules for unknown senders, as they are after `updates`. Such a sender could be anyone. So it is cut off from each endpoint that
    * a fault touches, and is as far away as the farthest endpoint.
    */
   #unknownLinks(updates: readonly LinkUpdate[]): LinkUpdate[] {
     const before = [...this.#links.all()].map(({ link: { from, to, rules } }) => ({ from, to, rules }))
     const links = [...new Map([...before, ...updates].map((link) => [`${link.from}>${link.to}`, link])).values()].filter(isBetweenEndpoints)
-    return [...this.#members].flatMap((id) => {
-      const own = links.filter(({ from, to }) => from === id || to === id).map(({ rules }) => rules)
+    const endpoints = new Set([UNKNOWN, ...links.flatMap(({ from, to }) => [from, to])])
+    return [...endpoints].flatMap((id) => {
+      const own = links.filter(({ from, to }) => id === UNKNOWN || from === id || to === id).map(({ rules }) => rules)
       const rules = { ...OPEN_LINK, cut: own.some(isFaulty), distanceMs: Math.max(0, ...own.map(({ distanceMs }) => distanceMs)) }
       if (!rules.cut) this.#warnedAbout.delete(id)
       return [
@@ -154,7 +153,7 @@ export class DatagramRelay {
   }
 
   #warnOfUnknownSender(to: EndpointId): void {
-    if (this.#warnedAbout.has(to)) return
+    if (to === UNKNOWN || this.#warnedAbout.has(to)) return
     this.#warnedAbout.add(to)
     this.#options.onWarning(
       `the lab cannot tell which node or client sends datagrams to ${to}. It drops them until no fault affects ${to}. Bind the sending socket to {real}`,
@@ -173,6 +172,7 @@ export class DatagramRelay {
       if (outcome === 'passed') link.countPassed(datagram.length)
       else link.countDrop(outcome)
     }
+    this.totals[outcome === 'passed' ? 'passed' : 'dropped']++
     this.#options.trace.push(link, 'datagram', datagram.length, outcome, arrivedMs, nowMs)
     return outcome
   }

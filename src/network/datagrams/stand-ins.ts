@@ -43,6 +43,10 @@ export class StandIns {
     this.#handlers = handlers
   }
 
+  get isEmpty(): boolean {
+    return this.#listeners.size === 0
+  }
+
   /** Opens a stand-in for a declared port. If an installed service holds that UDP port, a server that needs only TCP must still run. */
   listen(address: SocketAddress, from: EndpointId | null, receiver: OwnedSocket): void {
     if (this.#listeners.has(formatAddress(address))) return

@@ -18,9 +18,9 @@ import {
   type LinkUpdate,
   type Network,
   type NetworkReport,
+  type NetworkTrace,
   OPEN_LINK,
   type TouchCounts,
-  type TraceRecord,
 } from '../types.ts'
 import { type BypassResult, checkBypass } from './bypass-check.ts'
 import { CallerLookup, isBetweenEndpoints, UNKNOWN } from './caller-lookup.ts'
@@ -359,7 +359,7 @@ export class TcpRelay implements Network {
       links: Object.fromEntries([...streams].map(([name, counters]) => [name, withDatagrams(counters, datagrams.get(name))])),
       strangers: this.#unknownCallers + this.#datagrams.strangers,
       socketErrors: this.#socketErrors + this.#datagrams.socketErrors,
-      kernelDrops: 0,
+      kernelDrops: datagrams.size === 0 ? 0 : null,
       stallMs: 0,
       receiveBufferBytes: 0,
     }
@@ -370,9 +370,11 @@ export class TcpRelay implements Network {
     return Object.fromEntries(sampled.filter(([, samples]) => samples.length > 0))
   }
 
-  async trace(): Promise<{ records: readonly TraceRecord[]; lost: number }> {
+  async trace(): Promise<NetworkTrace> {
     const { records, lost } = this.#trace.take()
-    return { records: records.filter(isBetweenEndpoints), lost }
+    const trace = { records: records.filter(isBetweenEndpoints), lost }
+    const { passed, dropped } = this.#datagrams.totals
+    return passed + dropped === 0 ? trace : { ...trace, totals: [['datagram', passed + dropped, dropped]] }
   }
 
   onFailure(listener: (error: Error) => void): void {

@@ -13,7 +13,8 @@ const DATAGRAM_METRICS = ['links-corrupted', 'links-duplicated', 'links-reordere
 /** Returns why the counter has had to stay at zero, or null. `hasElected` says whether the cluster has reported any election. */
 export function whyAlwaysZero({ mode, cluster, history }: Run, fact: Fact, hasElected: boolean): string | null {
   if (fact.kind === 'metric') {
-    if (mode.faults?.transport === 'tcp' && DATAGRAM_METRICS.includes(fact.name)) return `${fact.name} is always 0 over TCP`
+    const hasOnlyTcp = mode.faults?.transport === 'tcp' && mode.driver !== 'service'
+    if (hasOnlyTcp && DATAGRAM_METRICS.includes(fact.name)) return `${fact.name} is always 0 over TCP`
     const isUnknown = fact.name.startsWith(LINK_DROPS) && !DROP_REASONS.some((reason) => fact.name === `${LINK_DROPS}${reason}`)
     return isUnknown ? `there is no counter ${fact.name}. Type "metrics" to list the counters` : null
   }

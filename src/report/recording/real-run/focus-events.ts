@@ -115,6 +115,7 @@ export class FocusEvents {
         this.#leaderWord = event.led?.lead ?? this.#leaderWord
         break
       case 'messages':
+        this.#totals = event.totals ?? this.#totals
         if (!this.isTcp) this.#addMessages(event)
         break
       case 'evidence':
@@ -188,8 +189,7 @@ export class FocusEvents {
     else this.#samples.set(`${process} ${slice}`, { atNs, process, state })
   }
 
-  #addMessages({ time, records, left, totals }: EventOf<'messages'>): void {
-    this.#totals = totals ?? this.#totals
+  #addMessages({ time, records, left }: EventOf<'messages'>): void {
     if (left > 0) this.#areCountsExact = false
     if (time >= this.fromNs && this.#lastPollNs <= this.toNs) this.unrecorded += left
     this.#lastPollNs = time

@@ -27,7 +27,7 @@ const DURING_PARTITION = ['partition n1 | n2', ...WRITE, 'heal', 'check lineariz
 describe.runIf(process.platform === 'linux')('a service', () => {
   // A check may happen to see a short connection while it is open, and then names its caller.
   it.for([
-    ['udp', /n1 has a UDP socket at 127\./],
+    ['udp', /n[12] has a UDP socket at 127\./],
     ['tcp-short', /(called|is connected to) n[12] at 127\./],
     ['ipv6-short', /(called|is connected to) n[12] at \[0:0:0:0:0:0:0:1\]/],
     ['unix-short', /(called|is connected to) n[12] at the Unix socket \.\/n[12]\.sock/],
