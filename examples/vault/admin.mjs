@@ -1,15 +1,20 @@
-// What an operator does to Vault. Usage: node admin.mjs unseal HOST:PORT NODE | setup HOST:PORT NODES | post HOST:PORT PATH
+// What an operator does to Vault. Usage: node admin.mjs unseal HOST:PORT NODE | setup HOST:PORT NODES | get|post HOST:PORT PATH
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 
 const RETRY_MS = 300
 const [task, address, argument] = process.argv.slice(2)
-const { KEYS_FILE, SPLITBRAIN_PASSWORD } = process.env
+const { INIT_FILE, SPLITBRAIN_PASSWORD } = process.env
 
-const readKeys = () => JSON.parse(readFileSync(KEYS_FILE, 'utf8'))
+const readKeys = () => JSON.parse(readFileSync(INIT_FILE, 'utf8'))
 
 async function call(method, path, body, token = SPLITBRAIN_PASSWORD) {
-  const response = await fetch(`http://${address}/v1/${path}`, { method, body: JSON.stringify(body), headers: { 'x-vault-token': token } })
+  const response = await fetch(`http://${address}/v1/${path}`, {
+    method,
+    body: JSON.stringify(body),
+    headers: { 'x-vault-token': token },
+    redirect: 'manual',
+  })
   const text = await response.text()
   if (!response.ok) throw new Error(`${path}: ${response.status} ${text.trim()}`)
   return text === '' ? {} : JSON.parse(text)
@@ -32,14 +37,14 @@ async function retry(attempt) {
 async function createKeys() {
   const { keys, root_token: rootToken } = await call('POST', 'sys/init', { secret_shares: 1, secret_threshold: 1 })
   // The other nodes are waiting for the file, and must not read a part of it.
-  writeFileSync(`${KEYS_FILE}.new`, JSON.stringify({ unsealKey: keys[0], rootToken }), { mode: 0o600 })
-  renameSync(`${KEYS_FILE}.new`, KEYS_FILE)
+  writeFileSync(`${INIT_FILE}.new`, JSON.stringify({ unsealKey: keys[0], rootToken }), { mode: 0o600 })
+  renameSync(`${INIT_FILE}.new`, INIT_FILE)
 }
 
 const TASKS = {
   /** A node with an empty folder can be unsealed only after it has reached the leader. */
   async unseal(node) {
-    if (node === 'n1' && !existsSync(KEYS_FILE)) await createKeys()
+    if (node === 'n1' && !existsSync(INIT_FILE)) await createKeys()
     await retry(async () => {
       const { sealed } = await call('POST', 'sys/unseal', { key: readKeys().unsealKey })
       if (sealed) throw new Error('the node is still sealed')
@@ -58,6 +63,7 @@ const TASKS = {
     })
   },
 
+  get: (path) => call('GET', path),
   post: (path) => call('POST', path, {}),
 }
 

@@ -1,5 +1,5 @@
 # Three Vault servers with integrated storage (Raft). Run it with: splitbrain --mode ./vault.yaml
-# It needs vault 2. The unseal key and the root token lie beside the nodes' data folders, in vault-keys.json.
+# It needs vault 2. The unseal key and the root token lie beside the nodes' data folders, in vault-init.json.
 name: vault
 nodes: 3
 ports: { client: 18200, cluster: 18201 }
@@ -25,8 +25,8 @@ env:
   OPTOUT_LICENSE_REPORTING: "true"
   CHECKPOINT_DISABLE: "1"
   # Without an address, Vault may start a D-Bus daemon.
-  DBUS_SESSION_BUS_ADDRESS: "unix:path={dir}/none"
-  KEYS_FILE: "{dir}/../vault-keys.json"
+  DBUS_SESSION_BUS_ADDRESS: none
+  INIT_FILE: "{dir}/../vault-init.json"
 
 start: [vault, server, -config, "{dir}/vault.hcl"]
 install: micromamba install -c conda-forge vault
@@ -38,6 +38,8 @@ setup: { run: [node, ./admin.mjs, setup, "{real}:{port.client}", "{nodes}"], wit
 
 health: { http: "http://{real}:{port.client}/v1/sys/health?standbyok=true" }
 leader: { http: "http://{real}:{port.client}/v1/sys/health" }
+# A standby is healthy even without a leader. This request succeeds only if the node can forward it to one.
+settled: { run: [node, ./admin.mjs, get, "{real}:{port.client}", sys/mounts], within: 60s }
 
 actions:
   step-down: [node, ./admin.mjs, post, "{real}:{port.client}", sys/step-down]
