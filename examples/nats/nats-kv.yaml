@@ -32,6 +32,8 @@ files:
     }
 start: [nats-server, -c, "{dir}/nats.conf"]
 install: sudo apt install nats-server
+# After SIGTERM, NATS 2.9 exits with 1.
+stop: { signal: SIGINT }
 version: [nats-server, --version]
 
 ready: { http: "http://{real}:{port.http}/healthz", within: 30s }

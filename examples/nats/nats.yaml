@@ -22,6 +22,8 @@ files:
       routes: [{peers}]
     }
 start: [nats-server, -c, "{dir}/nats.conf"]
+# After SIGTERM, NATS 2.9 exits with 1.
+stop: { signal: SIGINT }
 version: [nats-server, --version]
 
 ready: { http: "http://{real}:{port.http}/healthz", within: 30s }

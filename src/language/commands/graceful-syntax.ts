@@ -11,7 +11,7 @@ const GRACE: OptionSpec = {
   name: 'grace',
   kind: 'duration',
   min: 1,
-  help: 'how long a server may take to exit after its signal, before it gets SIGKILL. Default: 30s, or what the service file says',
+  help: "the time from a server's stop signal to SIGKILL. Default: 30s, or that of the service file",
 }
 
 export const KILL_OPTIONS: readonly OptionSpec[] = [
@@ -24,7 +24,7 @@ export const RESTART_OPTIONS: readonly OptionSpec[] = [
     name: 'as',
     kind: 'choice',
     choices: ['graceful', 'rolling', 'deployment'],
-    help: `graceful stops real servers by their signal, and rolling does so one by one, waiting for each to serve. With deployment, ${DEPLOYMENT_HELP}`,
+    help: 'graceful: real servers get their stop signal; rolling: also one by one; deployment: for the copies of an application',
   },
   GRACE,
   { name: 'timeout', kind: 'duration', min: 1, help: 'for as=rolling: how long each server may take to serve. Default: the recovery time' },

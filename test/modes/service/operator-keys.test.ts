@@ -33,6 +33,9 @@ test.each([
   'actions: { a: { run: [a], overlap: maybe } }',
   'actions: { a: { run: [a], recovers: 5 } }',
   'init: [a, "{key}"]',
+  'after-start: [a, "{other.real}"]',
+  'stop: { signal: SIGKILL }',
+  'stop: [a]',
   'leave: [a]\njoin: { run: [a], after-start: [b], while: running }',
   'leave: { run: [a], after-start: [b] }\njoin: [a]',
 ])('%s is refused', (keys) => {
