@@ -8,13 +8,17 @@ import { EnvironmentFailure, NodeDidNotStart } from '../util/io/environment-erro
 export type Execute = (line: string) => Promise<void>
 
 export interface ClusterProblem {
-  /** `refused`: the lab did not take a command of `chaos`, which says nothing about the service. */
-  readonly kind: 'refused' | 'not-serving'
+  /** `refused`: the lab did not take a command of `chaos`. `stalled`: the computer was too busy. Neither says anything about the service. */
+  readonly kind: 'refused' | 'stalled' | 'not-serving'
   readonly why: string
 }
 
 class CommandRefused extends Error {
   static override readonly name = 'CommandRefused'
+}
+
+class MachineStalled extends Error {
+  static override readonly name = 'MachineStalled'
 }
 
 /** Starts a cluster, and closes it after the work. */
@@ -34,14 +38,16 @@ export async function onOwnCluster<Result>(
 }
 
 export async function executeOwnCommand(lab: Pick<Lab, 'do'>, line: string, signal: AbortSignal): Promise<void> {
-  const { status, text } = await lab.do(line, { signal })
+  const { status, code, text } = await lab.do(line, { signal })
   if (status === 'refused') throw new CommandRefused(`the lab refused "${line}", a command of chaos itself: ${text}`)
+  if (code === 'stall') throw new MachineStalled(`the computer was too busy for a verdict on "${line}"`)
   if (status !== 'ok') throw new EnvironmentFailure(`"${line}" answered: ${text}`)
 }
 
 /** `error` is a rejection of `onOwnCluster`. Throws it again if it is a mistake in the lab's code. */
 export function clusterProblem(error: unknown): ClusterProblem {
   if (error instanceof CommandRefused) return { kind: 'refused', why: error.message }
+  if (error instanceof MachineStalled) return { kind: 'stalled', why: error.message }
   // The first round meets the same problem, and reports it with its logs and exit code.
   if (error instanceof EnvironmentFailure || error instanceof NodeDidNotStart)
     return { kind: 'not-serving', why: 'the service did not start or serve on a new cluster' }
