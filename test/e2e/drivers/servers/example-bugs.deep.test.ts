@@ -30,3 +30,11 @@ describeWith('valkey', 'Valkey', () => {
     expect([code, deaths], err).toEqual([1, expect.arrayContaining([expect.stringContaining('isPausedActions')])])
   })
 })
+
+describeWith('vault', 'Vault', () => {
+  // The lab itself expects the sealed standbys, and that the value is read after they are unsealed.
+  test('seals its standbys if the leader is cut off during a key rotation', LONG, async () => {
+    const { code, err } = await runExampleLab('vault', join(ROOT, 'examples/vault/interrupted-rotation.md'))
+    expect(code, err).toBe(0)
+  })
+})
