@@ -11,7 +11,7 @@ describe.runIf(process.platform === 'linux')('the command of after-start', () =>
     const service = operatedService({
       nodes: 1,
       'after-start': ['sh', '-c', `${IS_UP} && echo {name} >> calls`],
-      ready: { run: ['test', '-e', 'calls'] },
+      ready: { run: ['sh', '-c', `${IS_UP} && test -e calls`] },
       setup: ['sh', '-c', 'echo setup >> calls'],
     })
     const { code, err } = await service.run(['restart n1', 'wipe n1', 'restart n1', 'put a 1 timeout=30s'])

@@ -46,7 +46,7 @@ describe.runIf(process.platform === 'linux')('the report of a noisy original run
     const crash = ['act n1 crash\n*', 'expect unhealthy within 60s', 'restart n1']
     const { report, inFolder } = await reportOf([...moves(1, 100), ...chatter(3), ...moves(777, 1), ...crash])
     expect(report).toMatch(/act n1 move number=777 .*moved key k777/)
-    expect(report).toContain('95 of 105 actions')
+    expect(report).toContain('95 of 105 earlier actions')
     const counts = [/n1 +last step/g, /crashed frame/g, /idle frame|memory test|first second|^> act/gm].map((one) => countOf(report, one))
     expect(counts).toEqual([20, 8, 0])
 
