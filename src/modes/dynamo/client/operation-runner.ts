@@ -197,8 +197,8 @@ export class OperationRunner {
 function failureReasonOf({ answer, refusal, attempts }: RequestOutcome): readonly [code: string, why: string] {
   if (answer?.type === 'unmet') {
     // The coordinator cannot tell a late reply from a lost one.
-    const without = answer.missing.length === 0 ? '' : `, without ${abbreviateIds(answer.missing.toSorted(compareIds))}`
-    return ['no-quorum', `${answer.got} of ${answer.needed}${formatZone(answer)} answered in time${without}`]
+    const missing = answer.missing.length === 0 ? '' : `, missing ${abbreviateIds(answer.missing.toSorted(compareIds))}`
+    return ['no-quorum', `${answer.got} of ${answer.needed}${formatZone(answer)} answered in time${missing}`]
   }
   if (answer !== null && answer.type !== 'refused') return ['malformed', `unexpected reply of type ${answer.type}`]
   if (refusal !== null) return [refusal.code, refusal.why]

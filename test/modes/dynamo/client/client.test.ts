@@ -243,7 +243,7 @@ describe('quorums', () => {
     const client = new Scripted(nodes(() => unmet(true)))
     const result = client.call('put', 'cart', 'milk')
     expect(result).toMatchObject({ outcome: 'info', code: 'no-quorum', lineage: { made: 'c1.1' } })
-    expect(result.why).toBe('1 of 2 answered in time, without n2 n3; it may still happen')
+    expect(result.why).toBe('1 of 2 answered in time, missing n2 n3; it may still happen')
   })
 
   test('a put refused before anything was written fails definitely', () => {
@@ -251,7 +251,7 @@ describe('quorums', () => {
     expect(client.call('put', 'cart', 'milk')).toMatchObject({
       outcome: 'fail',
       code: 'no-quorum',
-      why: '1 of 2 answered in time, without n2 n3',
+      why: '1 of 2 answered in time, missing n2 n3',
     })
   })
 
