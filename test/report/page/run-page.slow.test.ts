@@ -47,7 +47,8 @@ describe('the page of a run', () => {
         ['src', 'srcset', 'action', 'data', 'poster'].some((one) => one in attributes),
     )
     expect(outside).toEqual([])
-    expect(page.replace(/xmlns="[^"]*"/g, '')).not.toMatch(/https?:|@import|url\((?!#)|fetch\(|import\(/)
+    // A library's copyright line may name its author's site, as plain text.
+    expect(page.replace(/xmlns="[^"]*"|^Copyright [^<\n]*/gm, '')).not.toMatch(/https?:|@import|url\((?!#)|fetch\(|import\(/)
   })
 
   it('is byte-identical when rendered again from the same folder', async () => {
