@@ -43,7 +43,7 @@ export function parseRestart(cursor: ArgumentCursor): CommandForm {
   const nodes = cursor.nodes()
   const manner = cursor.text('as')
   const graceful = { graceMs: cursor.number('grace') }
-  // It restarts only running servers, and so repairs nothing.
+  // A rolling restart touches only running servers, and so repairs nothing.
   if (manner === 'rolling') return { name: 'restart', effect: 'fault', nodes, graceful, rolling: { timeoutMs: cursor.number('timeout') } }
   rejectOption(cursor, 'timeout', 'as=rolling')
   if (manner === 'graceful') return { name: 'restart', nodes, graceful }

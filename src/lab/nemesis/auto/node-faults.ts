@@ -34,7 +34,7 @@ export function kill(scope: FaultScope): Promise<void> {
   return stop(scope, 'kill', drawVictims(scope, CHANCE.killsOne))
 }
 
-/** It stops one server only, since some clusters need an operator after all their servers have shut down, as Galera does. */
+/** This fault stops one server only, since some clusters need an operator after all their servers have shut down, as Galera does. */
 export function stopGracefully(scope: FaultScope): Promise<void> {
   const { run, random, victim } = scope
   return stop(scope, 'kill', [isAppCopy(victim) ? random.pick(run.cluster.ids) : victim], ' as=graceful')
