@@ -25,7 +25,7 @@ export function commandsReference(modes: readonly Mode[], paperModes: readonly M
   const sharedRows = sharedOptions.map(([option, users]) => sharedRow(option, users, entries))
   // The terms of `act` only list the actions of one service file.
   const ofService = commandsOf(service)
-    .filter(({ group }) => group === 'members')
+    .filter(({ group }) => group === 'members' || group === 'processes')
     .map(({ terms: _, ...spec }): Entry => ({ mode: service.name, spec }))
   const commands = [...groupBy([...entries, ...ofService], ({ spec }) => [spec.name])]
   const groups = COMMAND_GROUPS.flatMap((group) => [
@@ -79,8 +79,10 @@ function termsOf(entries: readonly Entry[]): Map<string, Entry[]> {
   return groupBy(entries, ({ spec }) => Object.entries(spec.terms ?? {}).map(([term, meaning]) => `${code(term)}: ${text(meaning)}`))
 }
 
+/** An option without choices exists only to be refused with a reason. */
 function optionsOf(entries: readonly Entry[]): Map<string, Entry[]> {
-  return groupBy(entries, ({ spec }) => spec.options.map((option) => `${code(optionForm(option))}: ${text(option.help)}`))
+  const usable = ({ kind, choices }: OptionSpec): boolean => kind !== 'choice' || choices?.length !== 0
+  return groupBy(entries, ({ spec }) => spec.options.filter(usable).map((option) => `${code(optionForm(option))}: ${text(option.help)}`))
 }
 
 function optionForm({ name, kind, choices = [] }: OptionSpec): string {

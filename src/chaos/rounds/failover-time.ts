@@ -49,7 +49,7 @@ async function measure(plan: ChaosPlan, print: Print, signal: AbortSignal): Prom
     return MEASUREMENT_LIMIT_MS
   }
   if (reaction === null) {
-    print([`Nothing reacted, so the rounds assume ${limit}. If the service's longest timeout is another, write that in its file:`])
+    print([`Nothing reacted, so the rounds assume ${limit}. To skip this step, put the service's longest timeout in its file, as in:`])
     print([`  failover-time: ${limit}`])
     return MEASUREMENT_LIMIT_MS
   }

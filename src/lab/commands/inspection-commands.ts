@@ -147,15 +147,16 @@ async function links({ run }: CommandScope): Promise<ReportPart[]> {
       passed: link.passed,
       held: link.held,
       corrupted: link.corrupted,
-      datagrams: link.datagrams === undefined ? '' : `${link.datagrams.passed} passed, ${link.datagrams.dropped} dropped`,
+      'udp-passed': link.datagrams?.passed ?? '',
+      'udp-dropped': link.datagrams?.dropped ?? '',
       dropped: dropped.length === 0 ? '' : dropped.map(([reason, count]) => `${reason} ${count}`).join(', '),
     }
   })
-  const datagramColumn = used.some(({ link }) => link.datagrams !== undefined) ? ['datagrams'] : []
+  const datagramColumns = used.some(({ link }) => link.datagrams !== undefined) ? ['udp-passed', 'udp-dropped'] : []
   const inForce = run.plan.describe()
   return [
     ...(inForce.length === 0 ? ['all links open'] : inForce),
-    textTable(rows, ['link', 'passed', 'held', 'corrupted', 'dropped', ...datagramColumn]),
+    textTable(rows, ['link', 'passed', 'held', 'corrupted', ...datagramColumns, 'dropped']),
     ...(used.some(({ ends }) => ends.includes(PROBE)) ? [`${PROBE} is the lab: it asks each server whether it still answers`] : []),
   ]
 }

@@ -15,15 +15,14 @@ export function refuseAppCopies(ids: readonly EndpointId[]): void {
   if (copy !== undefined) throw new Refusal(`${copy} is a copy of the application, and only a server stops gracefully. Leave out as=`)
 }
 
-/** Resolves when the servers have exited. Ctrl-C ends their grace period. */
-export function stopGracefully(
-  { run, signal }: CommandScope,
-  ids: readonly EndpointId[],
-  { graceMs }: GracefulStop,
-): Promise<StopOutcome[]> {
+/**
+ * Resolves when the servers have exited. Only the end of the run shortens their grace period, since a SIGKILL that nobody asked for may
+ * lose writes.
+ */
+export function stopGracefully({ run }: CommandScope, ids: readonly EndpointId[], { graceMs }: GracefulStop): Promise<StopOutcome[]> {
   return run.cluster.stop(ids, {
     graceMs,
-    abort: signal,
+    abort: run.ending,
     // A server may refuse requests from now on, long before it exits.
     onSignal: (id, sent) => run.recordFault({ kind: SIGNAL_RECORD, nodes: [id], text: `${sent} ${id}` }),
   })
@@ -32,8 +31,8 @@ export function stopGracefully(
 /** Returns the words that follow the servers' names in an answer, such as ` with SIGTERM`. */
 export function describeSignals(stops: readonly StopOutcome[]): string {
   const signals = new Set<string>(stops.map(({ signal }) => signal))
-  if (stops.some(({ ending }) => ending.kind === 'overdue' || ending.kind === 'interrupted')) signals.add('then SIGKILL')
-  return signals.size === 0 ? '' : ` with ${[...signals].join(', ')}`
+  if (stops.some(({ ending }) => ending.kind === 'overdue' || ending.kind === 'interrupted')) signals.add('SIGKILL')
+  return signals.size === 0 ? '' : ` with ${[...signals].join(' and ')}`
 }
 
 /** Adds a note about the servers that have not exited in good order. */

@@ -23,8 +23,9 @@ export async function restartInTurn(
     const failure = await restartOne(scope, command, id, stops).catch(outcomeOfError)
     if (failure === null) continue
     const rest = targets.slice(at + 1)
-    const left = rest.length === 0 ? '' : `\n  not restarted: ${rest.join(' ')}`
-    return withStopNote(scope, { ...failure, text: `${failure.text}${left}` }, stops)
+    // The failure comes last, since it may end with a server's log.
+    const left = rest.length === 0 ? '' : `did not restart ${rest.join(' ')}, since `
+    return withStopNote(scope, { ...failure, text: `${left}${failure.text}` }, stops)
   }
   return withStopNote(scope, ok(`restarted ${targets.join(' ')} one by one${notes}`), stops)
 }

@@ -1,6 +1,9 @@
-import { readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { describe, expect, test } from 'vitest'
+import { describe, expect, onTestFinished, test } from 'vitest'
+import { Lab } from '../../../../src/lab/lab.ts'
+import { optionsFromSettings } from '../../../../src/lab/run/options-from-settings.ts'
+import { loadMode } from '../../../../src/modes/load-mode.ts'
 import { operatedService } from './operated-service.ts'
 
 const SERVER = 'node ./server.mjs {name} {real}:{port.client} {dir} {members} none'
@@ -22,6 +25,22 @@ describe.runIf(process.platform === 'linux')('a graceful stop', () => {
       '--set flaw=ignores-sigterm',
     )
     expect([code, codesOf(suite), suite.incidents], err).toEqual([0, ['unclean-stop'], []])
+  })
+
+  test('goes on after ctrl-C, without SIGKILL', async () => {
+    const shutdown = 'touch stopping; until test -e may-exit; do sleep 0.05; done; touch flushed; exit'
+    const { dir } = operatedService({ nodes: 1, start: ['sh', '-c', `trap '${shutdown}' TERM; ${SERVER} & wait`] })
+    const options = optionsFromSettings(await loadMode(join(dir, 'service.yaml')), [])
+    const lab = await Lab.open({ ...options, baseDir: dir, attach: false, patience: 3 })
+    onTestFinished(() => lab.close())
+    const ctrlC = new AbortController()
+    const stop = lab.execute(lab.parse('kill n1 as=graceful'), { signal: ctrlC.signal })
+    await expect.poll(() => existsSync(join(dir, 'stopping')), { timeout: 20_000 }).toBe(true)
+    ctrlC.abort()
+    expect((await stop).status).toBe('unknown')
+    writeFileSync(join(dir, 'may-exit'), '')
+    expect((await lab.execute(lab.parse('restart n1'))).status).toBe('ok')
+    expect(existsSync(join(dir, 'flushed'))).toBe(true)
   })
 
   test("sends the file's signal, also to a paused server, and a rolling restart waits for each server", async () => {
