@@ -7,6 +7,8 @@ import { hasShowComment, isDiagram, PAGE_PARTS, type PagePart, shownBy, VIEWS, t
 import { subjectComment, wordsOf } from './subject-comments.ts'
 
 const ENDPOINT = /\b[a-z]\d{1,2}\b/g
+/** The student may go on alone from the last card, and after a planned violation the page tells her to click the verdict. */
+const PARTS_OF_LAST_CARD: readonly PagePart[] = ['controls', 'verdict']
 
 export interface Direction {
   /** The parts that the lesson has not introduced yet. */
@@ -27,10 +29,12 @@ export interface Direction {
   readonly wantsData: boolean
 }
 
-/** A lesson without a `show:` comment hides nothing. The last card has the controls, since the student may go on alone from there. */
+/** A lesson without a `show:` comment hides nothing. */
 export function hiddenParts(cards: readonly Card[], index: number): readonly PagePart[] {
   if (!cards.some(({ passage }) => hasShowComment(passage))) return []
-  const shown = cards.slice(0, index + 1).flatMap(({ kind, passage }) => [...shownBy(passage), ...(kind === 'end' ? ['controls'] : [])])
+  const shown = cards
+    .slice(0, index + 1)
+    .flatMap(({ kind, passage }) => [...shownBy(passage), ...(kind === 'end' ? PARTS_OF_LAST_CARD : [])])
   return PAGE_PARTS.filter((part) => !shown.includes(part))
 }
 
