@@ -20,6 +20,9 @@ interface ServedFile {
 
 const clip = (word: string): string => (word.length > MAX_WORD_CHARS ? `${word.slice(0, MAX_WORD_CHARS - 1)}…` : word)
 
+/** After `disk:`, the word `empty` alone would say that the file is lost. */
+const contentsText = (blocks: Blocks): string => (blocks.length === 0 ? 'an empty file' : formatBlocks(blocks))
+
 /** Returns the file to draw. One with stale or uncommitted blocks comes first, and then the one with the most changes. */
 function shownFile(world: World, host: ServerState): ServedFile | undefined {
   const files = host.disk.inodes.flatMap((inode, number): ServedFile[] => {
@@ -48,8 +51,8 @@ function clientNode(id: Id, file: ServedFile | undefined): PictureNode {
 }
 
 function serverNode(host: ServerState, file: ServedFile | undefined): PictureNode {
-  const holds: PictureItem[] = file === undefined ? [] : [`disk: ${formatBlocks(file.onDisk)}`]
-  if (file?.isUnstable) holds.push({ text: `memory: ${formatBlocks(file.contents)}`, tentative: true })
+  const holds: PictureItem[] = file === undefined ? [] : [`disk: ${contentsText(file.onDisk)}`]
+  if (file?.isUnstable) holds.push({ text: `memory: ${contentsText(file.contents)}`, tentative: true })
   const label = `${file === undefined ? 'no files' : `file "${clip(file.name)}"`}, verifier ${host.memory.verifier}`
   return { label, holds, commands: { 'List the files': 'ls' } }
 }

@@ -9,6 +9,7 @@ test('a block is drawn as uncommitted, on disk and stale when the protocol says 
       { id: 'c2', text: 'soup' },
       { id: 'n1', text: 'memory: soup' },
     ])
+    await held(lab, 1, ({ text }) => text === 'disk: an empty file')
     await lab.ask('kill n1', 'restart n1', 'expect kept(c2) = 1')
     expect(await held(lab, 1, ({ tentative }) => tentative)).toMatchObject([{ id: 'c2' }])
     await lab.ask('flush menu as=c2 timeout=10s', 'open menu as=c1', 'read menu as=c1', 'write menu 0 pasta as=c2', 'close menu as=c2')
