@@ -1,7 +1,8 @@
 /** Tests the layout of the items of a process as a table. */
 import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { isTable, tableRows } from '../../../src/browser-lab/ui/picture/labels/held-table.ts'
+import { isTable } from '../../../src/browser-lab/ui/picture/item-sizes.ts'
+import { tableRows } from '../../../src/browser-lab/ui/picture/labels/held-table.ts'
 
 const itemsOf = (rows: string[][]) => rows.flatMap((row) => row.map((text) => ({ text, size: 1 / row.length })))
 const PEOPLE = itemsOf(['id name country', '1 Maribel USA', '2 Bo Israel'].map((line) => line.split(' ')))
@@ -15,6 +16,32 @@ it('counts the columns and the rows that do not fit', () => {
   expect(textsAt(300, 3).at(-1)).toEqual(['2', 'Bo', 'Israel'])
   expect(textsAt(100, 3)[0]).toEqual(['id', 'name', '+1'])
   expect(textsAt(300, 2)).toEqual([['id', 'name', 'country'], ['+2 rows']])
+})
+
+const HEADINGS = itemsOf([['id', 'name']]).map((item) => ({ ...item, style: 'strong' }))
+function shownOf(dataCount: number, notes: string[], maxRows: number) {
+  const data = Array.from({ length: dataCount }, (_, at) => [`#${at}`, 'Bo'])
+  const items = [...HEADINGS, ...itemsOf([...data, ...notes.map((note) => [note])])]
+  return tableRows(items, 300, maxRows, 11).rows.map(([{ text }]) => text)
+}
+
+it('gives up its headings before its data, and keeps a note', () => {
+  expect(shownOf(2, [], 2)).toEqual(['#0', '#1'])
+  expect(shownOf(5, [], 2)).toEqual(['#0', '+4 rows'])
+  expect(shownOf(5, [], 3)).toEqual(['id', '#0', '+4 rows'])
+  expect(shownOf(5, ['lacks row 3'], 4)).toEqual(['id', '#0', 'lacks row 3', '+4 rows'])
+  expect(shownOf(0, ['no rows'], 1)).toEqual(['no rows'])
+})
+
+it('shows or counts each row of data, and counts neither headings nor notes', () => {
+  for (const notes of [[], ['a note']])
+    for (let dataCount = 0; dataCount <= 6; dataCount++)
+      for (let maxRows = 1; maxRows <= 8; maxRows++) {
+        const shown = shownOf(dataCount, notes, maxRows)
+        const counted = Number.parseInt(shown.find((text) => text.startsWith('+')) ?? '0', 10)
+        expect(shown.filter((text) => text.startsWith('#')).length + counted).toBe(dataCount)
+        expect(shown.length).toBeLessThanOrEqual(maxRows)
+      }
 })
 
 it('lines up the columns within the place', async () => {

@@ -102,7 +102,7 @@ function Footer(props: StillLayerProps): JSX.Element {
   return (
     <div class={hasLines ? 'footer tall' : 'footer'} style={placeAt(frame.footer)}>
       {hasTabs ? <Tabs kind={kind} showsData={!showsCluster} choose={showData} /> : <Legend scene={scene} seating={seating} />}
-      {hasLines && <StepLines lines={lines} />}
+      {hasLines && <StepLines lines={lines.slice(-frame.footerLines)} />}
       {!isReadOnly && (
         <Tools
           {...{ scene, run, togglePartition }}

@@ -19,6 +19,10 @@ export interface Disc extends Point {
 /** The mean width of a character in em. Text is not measured, so this errs on the wide side. */
 export const CHAR_WIDTH = 0.6
 
+export function sum(numbers: readonly number[]): number {
+  return numbers.reduce((total, one) => total + one, 0)
+}
+
 export function clamp(value: number, min: number, max: number): number {
   return Math.max(min, Math.min(max, value))
 }

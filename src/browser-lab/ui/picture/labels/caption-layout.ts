@@ -7,11 +7,12 @@ import type { PictureItem } from '../../../../protocol/public/types.ts'
 import type { PictureScene } from '../../../messages.ts'
 import { answerCaptionsOf } from '../client-look.ts'
 import { type Box, clamp, overlap } from '../geometry.ts'
+import { isTable } from '../item-sizes.ts'
 import { itemRows, type SizedItem } from '../items.ts'
 import { type CaptionPlace, captionLinePx, captionPx, MIN_CAPTION_PX, type Seating, SHARE_ABOVE, SHARE_LEFT } from '../layout/seats.ts'
 import { type CaptionLine, captionOf, holdsOf, labelLine } from '../node-look.ts'
 import { type Font, fittingText, textWidth } from '../text-width.ts'
-import { isTable, tableRows } from './held-table.ts'
+import { tableRows } from './held-table.ts'
 import type { Room } from './room.ts'
 
 /** The height of a row of items, in lines of text. */

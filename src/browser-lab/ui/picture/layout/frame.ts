@@ -13,6 +13,8 @@ export interface Frame {
   readonly answers: Box
   readonly panel: Box
   readonly footer: Box
+  /** The number of a step's commands that the footer has room for. */
+  readonly footerLines: number
   readonly isPanelBeside: boolean
 }
 
@@ -22,14 +24,17 @@ export interface Margins {
   readonly hasLines: boolean
 }
 
-/** The number of a step's commands that the footer has room for. */
+/** The number of a step's commands that a tall footer has room for, and one of the usual height. */
 export const FOOTER_LINES = 6
+const USUAL_FOOTER_LINES = 2
 
 const MIN_EM = 12
 const MIN_STAGE_EM = 17
 const ANSWERS_EM = 3.4
 const FOOTER_EM = { usual: 2.5, withLines: 5.9 }
 const MIN_FOOTER_PX = 38
+/** A lower picture needs its height for the cluster. */
+const MIN_HEIGHT_WITH_TALL_FOOTER_EM = 17
 const STRIP_PX = 50
 /** A lower panel needs all its room. */
 const MIN_PANEL_BELOW_STRIP_PX = 160
@@ -73,6 +78,7 @@ export function crampedFrameOf({ width, height }: Size, hasAnswers: boolean, kin
     answers,
     panel: { x: 0, y: stripHeight, width, height: footer.y - stripHeight },
     footer,
+    footerLines: 0,
     isPanelBeside: false,
   }
 }
@@ -86,7 +92,8 @@ export function frameOf(
 ): Frame {
   const { hasAnswers, hasLines } = margins
   const em = clamp(Math.min(width / 46, height / 35), MIN_EM, 30)
-  const body = height - Math.max(MIN_FOOTER_PX, (hasLines ? FOOTER_EM.withLines : FOOTER_EM.usual) * em)
+  const isFooterTall = hasLines && height >= MIN_HEIGHT_WITH_TALL_FOOTER_EM * em
+  const body = height - Math.max(MIN_FOOTER_PX, (isFooterTall ? FOOTER_EM.withLines : FOOTER_EM.usual) * em)
   // A mode's own view and a job's grid are made for a terminal, so they need a wide panel.
   const isText = kind === 'drawn' || kind === 'tasks'
   const isPanelBeside = kind !== 'none' && width > (isText ? 1.75 : 1.1) * height
@@ -105,6 +112,7 @@ export function frameOf(
     answers: { ...stage, y: stage.height, height: ANSWERS_EM * em },
     panel: { x: width - panelWidth, y: body - panelHeight, width: panelWidth, height: panelHeight },
     footer: { x: 0, y: body, width, height: height - body },
+    footerLines: isFooterTall ? FOOTER_LINES : USUAL_FOOTER_LINES,
     isPanelBeside,
   }
 }

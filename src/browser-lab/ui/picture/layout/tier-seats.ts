@@ -1,7 +1,8 @@
 /** Places the processes in rows. Each has a cell, with its caption and its items beside it if the cell is wide and low, or else below. */
 import type { EndpointId } from '../../../../protocol/machine.ts'
 import type { Picture, PictureGroup } from '../../../../protocol/public/types.ts'
-import { type Box, clamp, type Size } from '../geometry.ts'
+import { type Box, clamp, type Size, sum } from '../geometry.ts'
+import { isTable } from '../item-sizes.ts'
 import { type Cast, captionLinePx, type Seat, type Seating } from './seats.ts'
 import { type Columns, type Sides, splitColumns } from './split-columns.ts'
 
@@ -12,6 +13,12 @@ const MIN_SPLIT_CELL_EM = 2.6
 /** A cell of at least this width has its caption beside its process, unless `TALL_CELL_LINES` lines fit below the process. */
 const WIDE_CELL_EM = 13
 const TALL_CELL_LINES = 4
+/** A table needs this many lines of text for its title, its headings and three rows. */
+const TABLE_LINES = 6.25
+/** A row that gives height to a table keeps enough for its processes. */
+const MIN_ROW_EM = 2.1
+/** The distance from a process with a table beside it to the edge of its cell. */
+const TABLE_INSET_EM = 3.5
 
 /** `top` is the height that stays free above the first row. */
 export function tierSeating(cast: Cast, { tiers = [], nodes = {} }: Picture, sides: Sides, size: Size, em: number, top = 0): Seating {
@@ -27,14 +34,19 @@ export function tierSeating(cast: Cast, { tiers = [], nodes = {} }: Picture, sid
     if (hasOnlyClients && row > 0 && row < rows.length - 1) return 2.2
     return isWide || hasOnlyClients ? 1 : 1.6
   })
-  const unit = (size.height - top) / weights.reduce((sum, weight) => sum + weight, 0)
+  const unit = (size.height - top) / sum(weights)
+  const hasTable = (id: EndpointId): boolean => isTable(nodes[id]?.holds ?? [])
+  const heights = withRoomForTables(
+    rows.map(({ members }, row) => ({ height: unit * (weights[row] ?? 1), hasTable: members.some(hasTable) })),
+    em,
+  )
   const whole = { x: NAME_EM * em, y: 0, width, height: size.height }
   // The rows at the top that reach all sides, as clients often do, keep the whole width.
   const firstSplit = Math.max(
     0,
     rows.findIndex(({ members }) => members.some((id) => sides.flat().includes(id))),
   )
-  const splitY = unit * weights.slice(0, firstSplit).reduce((sum, weight) => sum + weight, 0)
+  const splitY = sum(heights.slice(0, firstSplit))
   const split = splitOf(rows.slice(firstSplit), sides, { ...whole, y: splitY, height: size.height - splitY }, em)
   const narrowest = Math.min(split?.cellWidth ?? width, width / Math.max(...rows.map(({ members }) => members.length)))
   const radius = clamp(Math.min(unit * 0.34, narrowest / 3.4), 0.8 * em, 1.9 * em)
@@ -48,7 +60,7 @@ export function tierSeating(cast: Cast, { tiers = [], nodes = {} }: Picture, sid
       x: 0,
       y: above === undefined ? top : above.y + above.height,
       width: size.width,
-      height: unit * (weights[row] ?? 1),
+      height: heights[row] ?? unit,
     }
     bands.push(band)
     for (const id of members) {
@@ -62,8 +74,10 @@ export function tierSeating(cast: Cast, { tiers = [], nodes = {} }: Picture, sid
       const isInnerClient = isClient && row > 0 && row < rows.length - 1
       const lowerPart = { ...cell, y: cell.y + cell.height / 3, height: (2 * cell.height) / 3 }
       const seat = seatIn(isInnerClient ? lowerPart : cell, isClient ? Math.min(radius, 1.3 * em) : radius, em, prefersBeside)
+      const hasTableBeside = hasTable(id) && seat.caption.anchor === 'start' && neighbours.length > 1
+      if (hasTableBeside) seats.push([id, withTableOutside(seat, cell, neighbours.indexOf(id) < (neighbours.length - 1) / 2, em)])
       // A client without a caption needs no room beside it.
-      seats.push([id, isClient && nodes[id] === undefined ? { ...seat, x: cell.x + cellWidth / 2 } : seat])
+      else seats.push([id, isClient && nodes[id] === undefined ? { ...seat, x: cell.x + cellWidth / 2 } : seat])
     }
   }
   return {
@@ -75,6 +89,24 @@ export function tierSeating(cast: Cast, { tiers = [], nodes = {} }: Picture, sid
     bands,
     ...(split !== null && { split }),
   }
+}
+
+/** Returns the rows' heights. In a low picture, the rows with tables take the height that the others can spare. */
+function withRoomForTables(rows: readonly { readonly height: number; readonly hasTable: boolean }[], em: number): readonly number[] {
+  const lacking = rows.map(({ height, hasTable }) => (hasTable ? Math.max(0, TABLE_LINES * captionLinePx(em) - height) : 0))
+  const spare = rows.map(({ height, hasTable }) => (hasTable ? 0 : Math.max(0, height - MIN_ROW_EM * em)))
+  const moved = Math.min(sum(lacking), sum(spare))
+  const shareOf = (parts: readonly number[], row: number): number => (moved === 0 ? 0 : (moved * (parts[row] ?? 0)) / sum(parts))
+  return rows.map(({ height }, row) => height + shareOf(lacking, row) - shareOf(spare, row))
+}
+
+/** Arrows come from the middle of the picture, so the process sits on that side of its cell, and its table gets the rest. */
+function withTableOutside(seat: Seat, cell: Box, isLeft: boolean, em: number): Seat {
+  const inset = TABLE_INSET_EM * em
+  const gap = 1.4 * seat.radius
+  const x = isLeft ? cell.x + cell.width - inset : cell.x + inset
+  const width = cell.width - inset - gap - 0.3 * em
+  return { ...seat, x, caption: { ...seat.caption, x: isLeft ? x - gap : x + gap, width, anchor: isLeft ? 'end' : 'start' } }
 }
 
 /** Returns null if there is no partition, or no room to pull its sides apart. */
