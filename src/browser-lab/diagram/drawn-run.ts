@@ -1,7 +1,7 @@
 /** Chooses the events of a period that the space-time diagram draws, and joins them into steps. */
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { EventKind } from '../../report/diagram/space-time-diagram.ts'
-import type { RunEvent } from './run-event.ts'
+import type { EventTimes, RunEvent } from './run-event.ts'
 
 export const MAX_STEPS = 200
 /** Between two operations or faults, this many equal messages are drawn. Of a longer series, only the first and the last are. */
@@ -9,8 +9,7 @@ const MAX_REPEATS = 3
 /** A process that sends within this time after an event has reacted to it. It covers a sync of the disk. */
 const REACTION_MS = 15
 
-export interface DrawnStep {
-  readonly atMs: number
+export interface DrawnStep extends EventTimes {
   readonly kind: EventKind
   readonly process: EndpointId | null
   /** Empty for a step that only sends or receives. */
@@ -52,13 +51,16 @@ export function eventsIn(log: readonly RunEvent[], { fromMs, untilMs }: Period):
   const events = upToEnd.slice(upToEnd.findLastIndex(({ kind }) => kind === 'reset') + 1)
   const earlier = events.filter(({ atMs, kind }) => atMs < fromMs && ['crash', 'sleep', 'restart', 'fault', 'recover'].includes(kind))
   const latest = [...Map.groupBy(earlier, (event) => ('process' in event ? event.process : null)).values()].flatMap((own) => own.slice(-1))
+  const within = events.filter(({ atMs }) => atMs >= fromMs)
+  // What still holds has no time of its own, so no pause follows it.
+  const start: EventTimes = { atMs: fromMs, labMs: within[0]?.labMs ?? 0 }
   const standing = latest.flatMap((event): RunEvent[] => {
     if (event.kind === 'crash' || event.kind === 'sleep')
-      return [{ ...event, atMs: fromMs, text: event.kind === 'crash' ? 'is down' : 'sleeps' }]
-    return event.kind === 'fault' && event.sides !== undefined ? [{ ...event, atMs: fromMs }] : []
+      return [{ ...event, ...start, text: event.kind === 'crash' ? 'is down' : 'sleeps' }]
+    return event.kind === 'fault' && event.sides !== undefined ? [{ ...event, ...start }] : []
   })
-  const conditions = conditionsAfter(events.filter(({ atMs }) => atMs < fromMs)).map((event) => ({ ...event, atMs: fromMs }))
-  return [...standing, ...conditions, ...events.filter(({ atMs }) => atMs >= fromMs)]
+  const conditions = conditionsAfter(events.filter(({ atMs }) => atMs < fromMs)).map((event) => ({ ...event, ...start }))
+  return [...standing, ...conditions, ...within]
 }
 
 function conditionsAfter(events: readonly RunEvent[]): readonly RunEvent[] {
@@ -144,14 +146,14 @@ class StepBuilder {
 
   add(event: Exclude<RunEvent, { message: number }>): void {
     if (event.kind === 'reset' || (event.kind === 'condition' && !event.holds)) return
-    const { atMs, kind, text } = event
+    const { atMs, labMs, kind, text } = event
     const process = 'process' in event ? event.process : null
     const cause = kind === 'complete' || kind === 'elected' ? this.#recentReceive(event.process, atMs) : undefined
     const fields =
       kind === 'elected'
         ? ({ kind: 'event', isElected: true } as const)
         : { kind: kind === 'note' || kind === 'condition' ? 'event' : kind }
-    if (cause === undefined) this.#push({ atMs, process, text, ...fields } as DrawnStep)
+    if (cause === undefined) this.#push({ atMs, labMs, process, text, ...fields } as DrawnStep)
     else Object.assign(cause, { text, ...fields })
   }
 
@@ -163,7 +165,8 @@ class StepBuilder {
     if (event.kind === 'loss' && known !== undefined) known.isLost = true
     if (event.kind === 'counted' && known !== undefined) known.isCounted = true
     if (event.kind !== 'receive') return
-    const arrival = { receive: this.#push({ atMs: event.atMs, kind: 'deliver', process: event.process, text: '' }), isLost: false }
+    const { atMs, labMs, process } = event
+    const arrival = { receive: this.#push({ atMs, labMs, kind: 'deliver', process, text: '' }), isLost: false }
     // A link may deliver a message twice.
     if (known?.receive === null) Object.assign(known, arrival)
     else this.#keep(event.message, { ...(known ?? unsent), ...arrival })
@@ -174,11 +177,11 @@ class StepBuilder {
     this.#byNumber.set(number, message)
   }
 
-  #sendingStep({ process, atMs }: Send): DrawnStep {
+  #sendingStep({ process, atMs, labMs }: Send): DrawnStep {
     const latest = this.#latest.get(process)
     const isReaction = latest !== undefined && latest.sentMs === null && atMs - latest.step.atMs <= REACTION_MS
     const joins = latest?.sentMs === atMs || (isReaction && (latest.step.kind === 'invoke' || !this.#hasClocks))
-    const step = joins && latest !== undefined ? latest.step : this.#push({ atMs, kind: 'deliver', process, text: '' })
+    const step = joins && latest !== undefined ? latest.step : this.#push({ atMs, labMs, kind: 'deliver', process, text: '' })
     this.#latest.set(process, { step, sentMs: atMs })
     return step
   }

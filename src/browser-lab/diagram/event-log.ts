@@ -32,6 +32,9 @@ const OUTAGES: Readonly<Record<string, { readonly kind: 'crash' | 'sleep'; reado
 export class EventLog implements RunObserver {
   readonly #run: RecordedRun
   #events: RunEvent[] = []
+  /** The events of the current tick, which get their lab time at its end. */
+  readonly #ofTick: { readonly body: RunEventBody; readonly atMs: number; readonly stopLabMs: number }[] = []
+  #tickStartLabMs = 0
   #cluster: Run
   #reader: DepartureReader
   #faultCount = 0
@@ -57,7 +60,7 @@ export class EventLog implements RunObserver {
     })
   }
 
-  /** Returns the events since the last call. A repair may be earlier than the events before it. */
+  /** Returns the events of the ticks that have ended since the last call. A repair may be earlier than the events before it. */
   take(): readonly RunEvent[] {
     return this.#events.splice(0).slice(-MAX_RUN_EVENTS)
   }
@@ -68,6 +71,7 @@ export class EventLog implements RunObserver {
     const isBusy = this.#cluster.load.running || this.#credit <= (this.#isBusy ? MAX_CREDIT / 2 : CREDIT_PER_TICK)
     if (isBusy !== this.#isBusy) this.#add({ kind: 'note', text: isBusy ? 'too many messages to draw' : 'messages are drawn again' })
     this.#isBusy = isBusy
+    this.#addLabTimes()
     if (this.#events.length > 2 * MAX_RUN_EVENTS) this.#events = this.#events.slice(-MAX_RUN_EVENTS)
   }
 
@@ -177,8 +181,25 @@ export class EventLog implements RunObserver {
     this.#add({ kind: isRepair ? 'recover' : 'fault', text, sides }, isPrompt ? this.#commandMs : undefined)
   }
 
-  #add(event: RunEventBody, atMs = this.#run.nowMs): void {
-    this.#events.push({ ...event, atMs })
+  #add(body: RunEventBody, atMs = this.#run.nowMs): void {
+    this.#ofTick.push({ body, atMs, stopLabMs: this.#cluster.clock.stopNs / 1e6 })
+  }
+
+  /**
+   * A reading of the lab's clock would change the run, so an event's lab time is computed from the reading at its tick's end. Stopped
+   * time may jump several times in a tick, so an event is no later than the time at which it stood.
+   */
+  #addLabTimes(): void {
+    const { nowMs, labNs, lab } = this.#run
+    const speed = lab.scene.slowMotion?.speed ?? 1
+    const endLabMs = labNs / 1e6
+    // After a reset, the tick's start has the time of the earlier cluster.
+    const startLabMs = Math.min(this.#tickStartLabMs, endLabMs)
+    for (const { body, atMs, stopLabMs } of this.#ofTick.splice(0)) {
+      const labMs = Math.max(startLabMs, endLabMs - (nowMs - atMs) * speed)
+      this.#events.push({ ...body, atMs, labMs: Math.min(labMs, stopLabMs) })
+    }
+    this.#tickStartLabMs = endLabMs
   }
 }
 

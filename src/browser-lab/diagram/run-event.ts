@@ -32,5 +32,11 @@ export type RunEventBody =
   /** A new cluster has replaced the old one. */
   | { readonly kind: 'reset' }
 
-/** `atMs` is virtual time. */
-export type RunEvent = RunEventBody & { readonly atMs: number }
+export interface EventTimes {
+  /** Virtual time, which orders the events and finds their moments. No `speed` affects it, so it is never shown. */
+  readonly atMs: number
+  /** Lab time, which begins again with each cluster. */
+  readonly labMs: number
+}
+
+export type RunEvent = RunEventBody & EventTimes

@@ -1,6 +1,5 @@
 /** Lies over the picture while there is no run to show. It says why, and offers a way forward. */
 import type { JSX } from 'preact'
-import { formatElapsed } from '../../tui/draw/time-format.ts'
 import { sentence } from './sentence.ts'
 import { useClient, useLab } from './use-lab.ts'
 
@@ -16,7 +15,6 @@ export function RunCover(): JSX.Element | null {
         <section class="run-cover" aria-label="Replay">
           <h2>{isLink ? 'Replaying the shared run' : 'Returning to where you were'}</h2>
           <progress aria-label="Progress of the replay" value={phase.atMs} max={phase.untilMs} />
-          <p>{`${formatElapsed(phase.atMs * 1e6)} of ${formatElapsed(phase.untilMs * 1e6)}`}</p>
           <button type="button" onClick={startAgain}>
             Cancel and start again
           </button>

@@ -178,6 +178,12 @@ export class RunClock {
     return this.#changes.at(-1)?.speed === 0
   }
 
+  /** The lab time at which time stands or is about to stop, or else Infinity. Getting it is no reading of the clock. */
+  get stopNs(): number {
+    const last = this.#changes.at(-1)
+    return last?.speed === 0 ? last.labNs : Number.POSITIVE_INFINITY
+  }
+
   /** Moves stopped time forward for the whole run. Does nothing if time runs or is about to. Only the caller of `setSpeed` may call this. */
   jumpTo(labMs: number): void {
     if (!this.isStopping || this.speed !== 0) return

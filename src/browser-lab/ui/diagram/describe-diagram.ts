@@ -5,7 +5,7 @@ import type { DrawnRun, DrawnStep } from '../../diagram/drawn-run.ts'
 import type { View } from '../../lesson/show-comment.ts'
 import { type PlacedStep, placeSteps } from './rows.ts'
 
-/** A pause of at least this length is written beside the step that ends it. */
+/** A pause of at least this much lab time is written beside the step that ends it. */
 const LONG_PAUSE_MS = 500
 
 export interface DiagramRequest extends Pick<Diagram<never>, 'processes' | 'width' | 'margin' | 'whenWidth'> {
@@ -34,7 +34,7 @@ export function describeDiagram({ run, views, shownMs, chosen, ...room }: Diagra
     faint: step.atMs > shownMs || (past !== null && step.process !== null && !past.has(step)),
   })
   const events = run.steps.map((step, at): DiagramEvent<never> => {
-    const pauseMs = step.atMs - (run.steps[at - 1]?.atMs ?? step.atMs)
+    const pauseMs = step.labMs - (run.steps[at - 1]?.labMs ?? step.labMs)
     return {
       ...{ ...(placed.get(step) as PlacedStep), kind: step.kind, process: step.process },
       classes: classesOf({ ...looksOf(step), told: step.text !== '', chosen: past !== null && step === chosen }),

@@ -1,7 +1,7 @@
 /** The slider over the run's past, with its commands and its health along the track. */
 import type { JSX } from 'preact'
 import { useMemo, useState } from 'preact/hooks'
-import { formatElapsed } from '../../../tui/draw/time-format.ts'
+import { formatRunTime } from '../../../tui/draw/time-format.ts'
 import { printable } from '../../../util/text-width.ts'
 import type { LabState } from '../lab-state.ts'
 import { hasRun, isInPast } from '../shown-lab.ts'
@@ -27,7 +27,8 @@ export function Slider(): JSX.Element {
   // The worker answers with the nearest stored moment, which must not pull the thumb from under the pointer.
   const [draggedMs, setDraggedMs] = useState<number | null>(null)
   const [pointed, setPointed] = useState<string | null>(null)
-  const [at, end] = [formatElapsed(atMs * 1e6), formatElapsed(endMs * 1e6)]
+  // The track is in virtual time, which also passes while the lab's is slowed or stopped.
+  const labTime = useLab(({ moment }) => formatRunTime(moment?.labNs ?? 0))
   const seek = (toMs: number): void => client.send(toMs >= endMs ? TO_NOW : { type: 'seek', atMs: toMs })
   const onKeyDown = (event: KeyboardEvent): void => {
     const message = event.altKey || event.ctrlKey || event.metaKey ? null : sliderKey(event.key, atMs, endMs)
@@ -50,7 +51,7 @@ export function Slider(): JSX.Element {
         <input
           type="range"
           aria-label="Time"
-          aria-valuetext={atMs < endMs ? `${at} of ${end}` : 'now'}
+          aria-valuetext={atMs < endMs ? labTime : 'now'}
           title={printable(pointed ?? '')}
           max={endMs}
           value={draggedMs ?? atMs}
@@ -65,7 +66,7 @@ export function Slider(): JSX.Element {
           onPointerUp={() => setDraggedMs(null)}
         />
       </div>
-      <span class="time-shown">{`${at} / ${end}`}</span>
+      <span class="time-shown">{labTime}</span>
     </>
   )
 }
