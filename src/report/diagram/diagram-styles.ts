@@ -13,6 +13,6 @@ export const DIAGRAM_STYLES = `.diagram{--lanes:var(--width);position:relative;o
 .diagram :is(.crash-step,.fault-step,.sleep-step) .spot i{color:var(--fault);font-size:1.3em}.diagram .restart-step .spot i{color:var(--undone);font-size:1.1em}
 .diagram :is(.lane,.arrow,.down,.waits){position:absolute;grid-column:2/3;top:var(--mid);height:100%;pointer-events:none}
 .diagram .lane{top:0;width:2px;margin-left:-1px;background:var(--line)}.diagram .waits{width:5px;margin-left:-2.5px;background:var(--ok)}
-.diagram .down{width:10px;margin-left:-5px;background:repeating-linear-gradient(45deg,transparent 0 2px,var(--ground) 2px 5px) var(--dead)}
+.diagram .down{width:10px;margin-left:-5px;background:repeating-linear-gradient(45deg,transparent 0 2px,var(--ground) 2px 5px) var(--dead)}.diagram .down.unended{height:calc(100% - var(--mid))}
 .diagram .arrow{left:0;width:100%;overflow:visible;z-index:1}.diagram .arrow line{stroke:var(--faint);stroke-width:1.2;marker-end:url(#head)}.diagram .arrow.level line{marker-start:url(#tail)}
 .diagram .arrow.marked line{stroke:var(--lit);stroke-width:1.8;marker-end:url(#marked-head)}.diagram .arrow.lost line{stroke:var(--open);stroke-dasharray:3 3;marker-end:url(#lost-head)}`

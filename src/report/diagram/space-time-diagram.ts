@@ -158,7 +158,7 @@ function intervalsOf<Node>(h: CreateElement<Node>, diagram: Diagram<Node>): Node
     const end = events.find((later, i) => i > at && later.process === process && ends.includes(later.kind))
     if (kind === 'invoke' && end?.kind !== 'complete') return []
     const style = `grid-row:${row + 1}/${(end?.row ?? rowCount) + 1};left:${percentOf(diagram, x)}`
-    return h('i', { class: kind === 'invoke' ? 'waits' : 'down', style })
+    return h('i', { class: classesOf({ waits: kind === 'invoke', down: kind !== 'invoke', unended: end === undefined }), style })
   })
 }
 

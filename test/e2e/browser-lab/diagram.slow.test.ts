@@ -4,18 +4,28 @@ import { beforeAll, expect, it } from 'vitest'
 import { describeInChromium } from '../chromium.ts'
 import { opened, stateOf, storedProgress, writePage } from './built-page.ts'
 import { LAPTOP } from './card-faults.ts'
+import { labelFaults } from './label-faults.ts'
 import { react, showAllControls } from './lesson-student.ts'
 import { answerTo, button, CALM, copyAndReplay, POLL, shows, TEST_MS, type } from './page-actions.ts'
 
 const CLOCKS = 'clocks/a-smaller-number'
+const TABLES = 'sharded/table-who-is-asked'
 const restsAt = (page, index) =>
   page.waitForFunction((at) => globalThis.splitbrain?.state.lesson?.index === at && splitbrain.state.lesson.motion === 'still', index, POLL)
 const clocksOf = (page, id) => page.locator(`.diagram [data-process=${id}] em b`).allInnerTexts()
 
+/** Measures a saved diagram. It runs in the browser, and knows the shapes only by their look. */
+function savedShapes() {
+  return [...document.querySelector('svg').children].map((shape, order) => {
+    const { top, bottom, width, height } = shape.getBoundingClientRect()
+    return { order, top, bottom, width, height, tag: shape.tagName, text: shape.textContent }
+  })
+}
+
 describeInChromium('the space-time diagram', (visit) => {
   let url: string
   beforeAll(async () => {
-    url = await writePage([CLOCKS, 'dynamo/cap'])
+    url = await writePage([CLOCKS, 'dynamo/cap', TABLES])
   })
   const at = (fragment, look) => visit(`${url}#${fragment}`, look, { ...CALM, viewport: LAPTOP })
 
@@ -67,6 +77,52 @@ describeInChromium('the space-time diagram', (visit) => {
       await react(page, () => button(page, 'Back').click())
       await page.reload()
       expect((await opened(page)).scene.mode).toBe('dynamo')
+    }),
+  )
+
+  it('shows the tables of a card in a small frame', { timeout: TEST_MS }, () =>
+    visit(
+      `${url}#lesson=${TABLES}&card=5&view=picture`,
+      async (page) => {
+        await restsAt(page, 4)
+        const cellsOf = (id) => page.locator(`[data-caption=${id}] .item text`).allTextContents()
+        await expect.poll(() => cellsOf('n1'), POLL).toEqual(expect.arrayContaining(['user_id', '101', '104']))
+        expect(await cellsOf('n2')).toEqual(expect.arrayContaining(['user_id', '102', '103']))
+        expect((await page.evaluate(labelFaults)).faults).toEqual([])
+      },
+      { ...CALM, viewport: { width: 800, height: 450 } },
+    ),
+  )
+
+  it("shows the lab's time in slow motion, and saves a diagram whose texts nothing covers", { timeout: TEST_MS }, () =>
+    at('mode=raft&nodes=3&seed=1', async (page) => {
+      await opened(page)
+      await button(page, 'Diagram').click()
+      for (const line of ['speed 1', 'put a 1', 'kill follower', 'speed 1/20', 'get a', 'speed 0']) {
+        await type(page, line)
+        await answerTo(page, line)
+      }
+      // Each message of the read takes half a second on the screen, and 25 ms in the lab.
+      await expect.poll(() => page.locator('.diagram .complete-step').count(), POLL).toBe(2)
+      const pauses = await page.locator('.diagram .invoke-step:not(:has(~ .invoke-step)) ~ .row .when').allInnerTexts()
+      expect(new Set(pauses)).toEqual(new Set(['']))
+      const shownSeconds = Number.parseFloat(await page.locator('.time-shown').innerText())
+      expect(shownSeconds).toBe(Math.floor((await stateOf(page)).moment.labNs / 1e8) / 10)
+
+      const [download] = await Promise.all([page.waitForEvent('download'), button(page, 'Save the picture').click()])
+      const saved = await page.context().newPage()
+      await saved.setContent(readFileSync(await download.path(), 'utf8'))
+      const shapes = await saved.evaluate(savedShapes)
+      const notes = await page.locator('.diagram-notes').innerText()
+      const caption = shapes.find(({ text }) => text.startsWith(notes.slice(0, 20)))
+      // The first shape is the background, and the one that is 10 px wide is the crashed node's bar.
+      const [, ...drawn] = shapes.filter(({ tag }) => tag !== 'text')
+      expect(drawn.filter(({ width }) => width === 10)).toHaveLength(1)
+      expect(drawn.filter(({ bottom }) => bottom > caption.top)).toEqual([])
+      const arrows = drawn.filter(({ tag, width, height }) => tag === 'path' && width > 20 && height > 1)
+      const labels = shapes.filter(({ text }) => /^(?:append|put|get)/.test(text))
+      expect(Math.min(arrows.length, labels.length)).toBeGreaterThan(5)
+      expect(Math.max(...arrows.map(({ order }) => order))).toBeLessThan(Math.min(...labels.map(({ order }) => order)))
     }),
   )
 

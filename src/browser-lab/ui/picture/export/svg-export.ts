@@ -6,14 +6,20 @@ import { saveFile } from '../../save-file.ts'
 import { createSvg, plainColour, styledLike, withHalo } from './svg-styles.ts'
 
 /** The controls, and the shapes that only take clicks. */
-const LEFT_OUT = '.tools, .annotations, .arrowheads, .answers, .popover, .hit, title'
+const LEFT_OUT = '.tools, .arrowheads, .answers, .popover, .hit, title'
 const SHAPE_ATTRIBUTES = ['d', 'x', 'y', 'cx', 'cy', 'r', 'rx', 'width', 'height']
 const SIDES = ['top', 'right', 'bottom', 'left'] as const
+
+/** SVG has no `z-index`, and paints in the order of the file. */
+interface Layer {
+  readonly zIndex: number
+  readonly shapes: readonly SVGElement[]
+}
 
 export function savePicture(within: ParentNode | null): void {
   const picture = within?.querySelector('.picture, .space-time')
   if (!picture) return
-  // With this class, a diagram has its full height and does not scroll.
+  // With this class, a diagram has its full height and no controls.
   const diagram = picture.querySelector('.diagram')
   const top = diagram?.scrollTop ?? 0
   picture.classList.add('whole')
@@ -26,22 +32,27 @@ export function savePicture(within: ParentNode | null): void {
 function svgOf(picture: Element): string {
   const { x, y, width, height } = picture.getBoundingClientRect()
   const svg = createSvg('svg', { width, height, viewBox: `${x} ${y} ${width} ${height}` })
-  svg.append(...shapesOf(picture, 1))
+  const layers = layersOf(picture, 1).sort((a, b) => a.zIndex - b.zIndex)
+  svg.append(...layers.flatMap(({ shapes }) => shapes))
   return new XMLSerializer().serializeToString(svg)
 }
 
-function shapesOf(element: Element, outerOpacity: number): SVGElement[] {
+/** An element without a `z-index` of its own has that of its parent. */
+function layersOf(element: Element, outerOpacity: number, outerZIndex = 0): Layer[] {
   const style = getComputedStyle(element)
   if (element.matches(LEFT_OUT) || style.display === 'none' || style.visibility === 'hidden') return []
   const opacity = outerOpacity * Number(style.opacity)
-  if (element instanceof SVGLineElement) return shapesOfArrow(element, style, opacity)
-  if (element instanceof SVGGeometryElement) return [copyOfShape(element, style, opacity)]
-  if (element instanceof SVGTextElement) return withHalo(copyOfShape(element, style, opacity), style)
+  const zIndex = style.zIndex === 'auto' ? outerZIndex : Number(style.zIndex)
+  const own = (shapes: readonly SVGElement[]): Layer[] => [{ zIndex, shapes }]
+  if (element instanceof SVGLineElement) return own(shapesOfArrow(element, style, opacity))
+  if (element instanceof SVGGeometryElement) return own([copyOfShape(element, style, opacity)])
+  if (element instanceof SVGTextElement) return own(withHalo(copyOfShape(element, style, opacity), style))
   const inner = [...element.childNodes].flatMap((child) => {
-    if (child instanceof Element) return shapesOf(child, opacity)
-    return child instanceof Text ? linesOf(child, style) : []
+    if (child instanceof Element) return layersOf(child, opacity, zIndex)
+    return child instanceof Text ? own(linesOf(child, style)) : []
   })
-  return element instanceof SVGElement ? inner : [...boxOf(element.getBoundingClientRect(), style), ...connectorOf(element), ...inner]
+  if (element instanceof SVGElement) return inner
+  return [...own([...boxOf(element.getBoundingClientRect(), style), ...connectorOf(element)]), ...inner]
 }
 
 function copyOfShape(shape: SVGGraphicsElement, style: CSSStyleDeclaration, opacity: number): SVGElement {
