@@ -59,6 +59,7 @@ import { resumeCommandLine } from './run/resume/resume-command-line.ts'
 import { Run } from './run/run.ts'
 import type { RunOptions } from './run/run-options.ts'
 import { accessedKeyOf, keysMentionedIn } from './run/sampling/keys-in-command.ts'
+import { seenClusterOf } from './session/seen-cluster.ts'
 import { Session } from './session/session.ts'
 
 /** How many run folders from before a `reset` the lab remembers. Older folders are pruned from disk anyway. */
@@ -235,6 +236,7 @@ export class Lab implements LabPort {
       startNs: run.clock.nowNs(),
       endNs: null as number | null,
       answer: null as Answer | null,
+      seen: author === 'person' && !scripted ? seenClusterOf(run, this.session) : undefined,
     }
     if (author === 'person') this.session.transcript.push(line)
     const by = scripted ? { author, scripted } : { author }

@@ -1,11 +1,16 @@
 /** Turns a lab's session into the text of a lab file, for `save` and for the page's download. */
 import { dirname, relative } from 'node:path'
+import { checkCatalog } from '../../checkers/catalog.ts'
+import { liveRuleName, type VerdictScene } from '../../events/history-verdicts.ts'
 import { formatAnswer } from '../../language/answers/answer-format.ts'
 import { commandNameOfLine } from '../../language/command-classification.ts'
-import type { SaveResult, SessionToSave, TranscriptEntry } from '../../language/lab-file/session-export.ts'
+import type { SeenCluster, SeenTraffic, SessionEnd } from '../../language/lab-file/saved/session-types.ts'
+import type { SaveResult, SessionToSave } from '../../language/lab-file/session-export.ts'
 import type { Mode } from '../../protocol/mode.ts'
+import { INVARIANTS_CHECK, ownChecksOf } from '../../protocol/mode-checks.ts'
 import { labComputer } from '../run/host/lab-computer.ts'
 import { mapPaths } from '../run/options-from-settings.ts'
+import { seenClusterOf } from '../session/seen-cluster.ts'
 import type { TranscriptLine } from '../session/session.ts'
 import type { LabPort } from './lab-interface.ts'
 
@@ -17,25 +22,35 @@ export interface SavableSession extends Pick<LabPort, 'setup'> {
   readonly transcript: readonly TranscriptLine[]
   readonly length: number
   readonly nowNs: number
-}
-
-/** Commands that the user did not give. The lab runs them after all others have ended, and they must succeed. */
-export interface ClosingLines {
-  readonly lines: readonly string[]
-  readonly notBeforeNs: number
-  /** The checks to add to the mode's final checks. `run` prints their verdicts, but says nothing of an `expect` that holds. */
-  readonly checks: readonly string[]
+  readonly speed: number
+  readonly seen: SeenCluster
+  readonly shown: VerdictScene
+  /** The text of each fault that has ended without an effect. */
+  readonly idleFaults: readonly string[]
+  /** The session's own record, which may be ahead of this moment. */
+  readonly traffic: SeenTraffic
 }
 
 export function savableSession({ run, session, setup }: LabPort, nowNs = run.clock.nowNs()): SavableSession {
-  const { measured, transcript } = session
-  return { mode: run.options.mode, setup, measured, transcript, length: transcript.length, nowNs }
+  const { measured, transcript, traffic } = session
+  return {
+    mode: run.options.mode,
+    setup,
+    measured,
+    transcript,
+    length: transcript.length,
+    nowNs,
+    speed: run.clock.speed,
+    seen: seenClusterOf(run, session),
+    traffic,
+    shown: run.sceneTracker.scene,
+    idleFaults: run.faultWatch.unexercised.map(({ text }) => text),
+  }
 }
 
-export async function labTextOf(savable: SavableSession, file: string, closing?: ClosingLines): Promise<SaveResult> {
+export async function labTextOf(savable: SavableSession, file: string): Promise<SaveResult> {
   const { mode } = savable
-  const given = sessionToSave(savable)
-  const session = closing === undefined ? given : withClosingLines(given, closing)
+  const session = sessionToSave(savable)
   // The parsers of lab files, Markdown and YAML are imported on first use, to keep start-up short.
   const [{ saveLab }, { labContext }] = await Promise.all([
     import('../../language/lab-file/session-export.ts'),
@@ -51,26 +66,38 @@ export function withPathsFrom<T extends Pick<SessionToSave, 'mode' | 'settings'>
   return { ...setup, settings, mode: relative(dirname(file), mode.source.path).replace(/^(?!\.\.\/)/, './') }
 }
 
-function withClosingLines(session: SessionToSave, { lines, notBeforeNs, checks }: ClosingLines): SessionToSave {
-  const atMs = session.transcript.reduce((latest, { endMs }) => Math.max(latest, endMs), notBeforeNs / 1e6)
-  const closing = lines.map(
-    (text): TranscriptEntry => ({ text, startMs: atMs, endMs: atMs, printed: { answer: { status: 'ok' }, lines: [] } }),
-  )
-  const settings = checks.length === 0 ? session.settings : [...session.settings, { name: 'checks', value: checks.join(',') }]
-  return { ...session, settings, transcript: [...session.transcript, ...closing] }
+function endOf(savable: SavableSession): SessionEnd {
+  const { mode, nowNs, speed, seen, shown, idleFaults, traffic } = savable
+  const passed = (shown.verdicts ?? []).filter(({ verdict }) => verdict === 'valid').map(({ check }) => check)
+  // Only a mode's own check knows which requests it needs.
+  const unjudgedChecks = ownChecksOf(mode).flatMap(({ name, reads }) => (reads === 'states' || passed.includes(name) ? [] : [name]))
+  return { atMs: nowNs / 1e6, speed, seen, violations: violationsOf(savable), unjudgedChecks, idleFaults, traffic }
+}
+
+/** A check of the nodes' state, such as `converged`, is left out. Its verdict holds only for the moment of its command, which is saved. */
+function violationsOf({ mode, shown: { verdicts = [], invariants } }: SavableSession): readonly string[] {
+  const isOfHistory = (check: string): boolean =>
+    checkCatalog.has(check) || ownChecksOf(mode).some(({ name, reads }) => name === check && reads !== 'states')
+  const violated = verdicts.filter(({ check, verdict }) => verdict === 'invalid' && isOfHistory(check)).map(({ check }) => check)
+  const liveRules = verdicts.map(({ check }) => liveRuleName(check))
+  const breaksInvariant = invariants.some(({ name, holds }) => holds === false && !liveRules.includes(name))
+  return breaksInvariant && mode.observers?.createInvariantWatch !== undefined ? [...violated, INVARIANTS_CHECK] : violated
 }
 
 /** A command that was still pending is saved with an unknown outcome. */
-function sessionToSave({ setup, measured, transcript, length, nowNs }: SavableSession): SessionToSave {
+function sessionToSave(savable: SavableSession): SessionToSave {
+  const { setup, measured, transcript, length, nowNs } = savable
   return {
     title: labComputer().simulation() === null ? `A session of ${new Date().toISOString().slice(0, 10)}` : 'A simulated session',
     ...setup,
     measured,
-    transcript: transcript.slice(0, length).map(({ text, speed, startNs, endNs, answer }) => {
+    end: endOf(savable),
+    transcript: transcript.slice(0, length).map(({ text, speed, seen, startNs, endNs, answer }) => {
       const hasEnded = answer !== null && endNs !== null && endNs <= nowNs
       return {
         speed,
         text,
+        seen,
         startMs: startNs / 1e6,
         endMs: (hasEnded ? endNs : nowNs) / 1e6,
         printed: hasEnded ? { answer, lines: formatAnswer(answer, commandNameOfLine(text)) } : null,

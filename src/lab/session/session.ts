@@ -4,6 +4,7 @@ import type { Assumption } from '../../cluster/health/limit-evidence.ts'
 import { typeOfNodeEvent } from '../../events/node-event-type.ts'
 import type { EventColumns } from '../../history/event-columns.ts'
 import type { Answer, LabEvent } from '../../language/answer-types.ts'
+import type { SeenCluster } from '../../language/lab-file/saved/session-types.ts'
 import { DEFAULT_LEADER_LABELS } from '../../protocol/leader-labels.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { LabNote, LabWarning } from '../../report/warning.ts'
@@ -11,6 +12,7 @@ import type { Baseline } from '../run/history-queries.ts'
 import { AddedWaits } from './added-waits.ts'
 import { BackgroundWork } from './background-work.ts'
 import type { Omission } from './omission-types.ts'
+import { TrafficRecord } from './traffic-record.ts'
 import { UnusedNames } from './unused-names.ts'
 
 export type VariableValue = readonly EndpointId[] | string | number | null
@@ -22,6 +24,8 @@ export interface TranscriptLine {
   readonly speed: number
   endNs: number | null
   answer: Answer | null
+  /** The cluster when the command started. Absent for a line of a lab file. */
+  readonly seen?: SeenCluster | undefined
 }
 
 export interface CountBaseline extends Baseline {
@@ -63,6 +67,7 @@ export class Session {
    */
   measured: ReadonlyMap<string, number> = new Map()
   transcript: TranscriptLine[] = []
+  traffic = new TrafficRecord()
   /** The timestamp of each client's latest commit. The entry for null is that of the commit that was answered last. */
   readonly commitTimestamps = new Map<EndpointId | null, string | number>()
   /** Where the session tested less than it seems to. The list outlives a `reset`. */
@@ -174,6 +179,7 @@ export class Session {
 
   /** Counts faults and elections, and notes an unmeasured wait. `elected` is the event type with which the mode's nodes announce leadership. */
   onEvent(event: LabEvent, elected = DEFAULT_LEADER_LABELS.event): void {
+    this.traffic.onEvent(event)
     if (event.type === 'fault') this.faults += 1
     if (event.code === 'slow-handler' && event.isWaitKnown === false)
       this.notes.push({
@@ -223,6 +229,7 @@ export class Session {
     this.variables.clear()
     for (const [name, value] of this.measured) this.variables.set(name, value)
     this.transcript = []
+    this.traffic = new TrafficRecord()
     this.commitTimestamps.clear()
     this.statedViolations.clear()
     this.lastJudgedNs = null

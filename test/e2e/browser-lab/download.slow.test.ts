@@ -17,7 +17,8 @@ function downloadAfter(link: string, lines: readonly string[], sceneChange = {})
     while (run.lab.scene.observed?.state !== 'healthy') await run.tick()
     for (const line of lines) await give(run, line)
     for (const untilMs = run.nowMs + 3_000; run.nowMs < untilMs;) await run.tick()
-    const { text } = await labDownloadOf({ ...new Playhead(run).present, scene: { ...run.lab.scene, ...sceneChange } })
+    const frame = new Playhead(run).present
+    const { text } = await labDownloadOf({ ...frame, session: { ...frame.session, shown: { ...run.lab.scene, ...sceneChange } } })
     return { text, shown: summariseVerdicts(run.lab.scene) }
   })
 }
@@ -43,31 +44,38 @@ it.each([
     { state: 'broken', isPromised: true },
     ['local-reads', 'none'],
   ],
-  [
-    'a valid history in a partition',
-    'mode=dynamo&nodes=3&w=2&r=1',
-    [...STALE_READ.slice(0, 3), 'get seat via=n1'],
-    { state: 'whole' },
-    ['get seat via=n1', 'get seat via=n3'],
-  ],
   ['a violation in stopped time', 'mode=dynamo&nodes=3&w=2&r=1', [...STALE_READ, 'speed 0', 'step'], { state: 'broken' }, ['r: 1', 'r: 2']],
 ])('carries %s', { timeout: 120_000 }, async (_, link, lines, verdict, [from, to]) => {
   const { text, shown } = await downloadAfter(link, lines)
   expect(shown).toMatchObject({ check: 'linearizable', ...verdict })
-  expect(await runLab(text)).toMatchObject({
-    code: 0,
-    out: expect.stringContaining(`linearizable: ${shown.state === 'broken' ? 'invalid' : 'valid'}`),
-  })
+  expect(await runLab(text)).toMatchObject({ code: 0, out: expect.stringContaining('violates linearizable') })
   // The read may answer anything, so that only the check can fail.
   const changed = text.replace(from, to).replace(/^(> get .*\n).*/m, '$1*')
-  expect(await runLab(changed)).toMatchObject({ code: 1, out: expect.stringContaining('linearizable') })
+  expect(await runLab(changed)).toMatchObject({ code: 1, out: expect.stringContaining('expect not linearizable') })
+})
+
+it('does not claim what Dynamo does not promise, and a final read would break', { timeout: 120_000 }, async () => {
+  const lines = ['partition n3 | n1 n2', 'put city Paris via=n3', 'put city Rome via=n1', 'get city via=n1', 'heal']
+  const { text, shown } = await downloadAfter('mode=dynamo&nodes=3&w=2&r=1', lines)
+  expect(shown).toMatchObject({ check: 'linearizable', state: 'whole' })
+  expect(text).not.toMatch(/linearizable|checks:/)
+  expect(await runLab(text)).toMatchObject({ code: 0 })
+})
+
+it.each([
+  ['memcache', 'put city Oslo'],
+  ['nfs', 'create notes'],
+  ['raft', 'get city'],
+])('has no final check without anything to judge, in %s mode after %s', { timeout: 120_000 }, async (mode, request) => {
+  const { text } = await downloadAfter(`mode=${mode}`, [request, 'kill n1'])
+  expect(await runLab(text)).toMatchObject({ code: 0 })
 })
 
 it('carries several violations, after a check that the user typed', { timeout: 120_000 }, async () => {
   const lines = ['partition n1 n2 | n3', 'append k a via=n1', 'append k b via=n3', 'heal', 'wait 5s', 'get k', 'check nothing-lost']
   const { text } = await downloadAfter('mode=dynamo&nodes=3&w=1&r=1&versions=lww', lines)
   expect(text).toContain('> expect not linearizable\n> expect not nothing-lost\n')
-  expect(await runLab(text)).toMatchObject({ code: 0, out: expect.stringContaining('nothing-lost: invalid') })
+  expect(await runLab(text)).toMatchObject({ code: 0 })
 })
 
 it.each(['pbft', 'raft'])(
@@ -75,6 +83,6 @@ it.each(['pbft', 'raft'])(
   { timeout: 120_000 },
   async (mode) => {
     const { text } = await downloadAfter(`mode=${mode}`, ['put a 1'], { invariants: [{ name: 'agreement', holds: false, why: '' }] })
-    expect(await runLab(text)).toMatchObject({ code: 1, out: expect.stringContaining('invariants: valid') })
+    expect(await runLab(text)).toMatchObject({ code: 1, out: expect.stringContaining('expect not invariants') })
   },
 )

@@ -1,0 +1,83 @@
+/** Finds the steps of a session that a saved lab cannot repeat, or for which it would get a warning. */
+import { isClient } from '../../../protocol/endpoint-ids.ts'
+import type { ParsedCommand } from '../../command-ast.ts'
+import { innermostCommand, isClientCommand } from '../../command-classification.ts'
+import { idsOf } from './node-mentions.ts'
+import { linkName, type SavedStep, type SeenCluster, type SeenTraffic, type SessionEnd, type TranscriptEntry } from './session-types.ts'
+
+type Links = SeenCluster['impairedLinks']
+
+/** The reason for each omitted step. */
+export type Omissions = ReadonlyMap<SavedStep, string>
+
+export function omissionsOf(steps: readonly SavedStep[], end: SessionEnd | undefined): Omissions {
+  const omissions = new Map<SavedStep, string>()
+  /** The links that only the latest omitted faults have impaired. */
+  const omittedLinks = new Set<string>()
+  // Without the fault, `undo` would end another one.
+  const lastUndo = steps.findLastIndex(({ command }) => command.name === 'undo')
+  for (const [i, step] of steps.entries()) {
+    const { entry, command } = step
+    if (innermostCommand(command).name === 'drop') omissions.set(step, 'message numbers differ from run to run')
+    else if (command.effect === 'wait' && waitedInStoppedTime(entry)) omissions.set(step, 'a script cannot wait while time is stopped')
+    else if (end !== undefined && i > lastUndo && isIdleFault(steps, i, end, omittedLinks))
+      omissions.set(step, 'the fault affected nothing')
+  }
+  return omissions
+}
+
+export function omissionSentences(omissions: Omissions): readonly string[] {
+  const told = [...omissions].filter(([{ entry }]) => entry.printed?.answer.status !== 'refused')
+  return [...Map.groupBy(told, ([, reason]) => reason)].map(
+    ([reason, group]) => `Not saved: ${group.map(([{ command }]) => command.text).join(', ')} (${reason}).`,
+  )
+}
+
+export function waitedInStoppedTime({ speed, startMs, endMs, printed }: TranscriptEntry): boolean {
+  return speed === 0 && (endMs > startMs || printed === null || printed.answer.status === 'unknown')
+}
+
+/** The lab judges a fault only when it ends. For one that is still in force, the traffic on its links decides. */
+function isIdleFault(steps: readonly SavedStep[], at: number, end: SessionEnd, omittedLinks: Set<string>): boolean {
+  const [step, ...later] = steps.slice(at)
+  if (step?.entry.seen === undefined || step.command.effect !== 'fault') return false
+  const { entry, command } = step
+  const laterLinks = [...later.flatMap(({ entry: { seen } }) => seen ?? []), end.seen].map(({ impairedLinks }) => impairedLinks)
+  const earlier = new Set(step.entry.seen.impairedLinks.map(linkName)).difference(omittedLinks)
+  const [after = []] = laterLinks
+  const added = after.filter((link) => !earlier.has(linkName(link)))
+  const hasRepaired = after.length - added.length < earlier.size
+  const given = steps.filter((each) => each.command.text === command.text)
+  const hasEndedIdle = end.idleFaults.filter((text) => text === command.text).length === given.length
+  const mayBeIdle = impairsLinks(command) && !hasRepaired && !later.some((each) => isUnreported(each, end.traffic))
+  const isIdle = hasEndedIdle || isCoveredByCut(command, laterLinks) || (mayBeIdle && areIdle(added, entry.startMs, end.traffic))
+  if (isIdle) for (const link of added) omittedLinks.add(linkName(link))
+  else if (impairsLinks(command)) omittedLinks.clear()
+  return isIdle
+}
+
+function impairsLinks({ endedBy = [] }: ParsedCommand): boolean {
+  return endedBy.some((repair) => ['heal', 'link', 'release'].includes(repair))
+}
+
+/** At full speed, the network reports a request's messages only up to a second later. */
+function isUnreported({ entry: { speed = 1, endMs }, command }: SavedStep, { reportedMs }: SeenTraffic): boolean {
+  return isClientCommand(innermostCommand(command)) && speed === 1 && endMs > reportedMs
+}
+
+/** Whether the command slows or damages the messages of a link that stays cut. */
+function isCoveredByCut(command: ParsedCommand, laterLinks: readonly Links[]): boolean {
+  if (command.name !== 'link' || command.change.kind !== 'bend') return false
+  const { from: near, to: far } = command.change.link
+  if ([near, far].some((set) => idsOf(set).length < set.items.length)) return false
+  const names = idsOf(near).flatMap((a) => idsOf(far).flatMap((b) => [linkName({ from: a, to: b }), linkName({ from: b, to: a })]))
+  return laterLinks.every((links) => names.every((name) => links.some((link) => link.cut && linkName(link) === name)))
+}
+
+function areIdle(links: Links, startMs: number, { reportedMs, usedMs }: SeenTraffic): boolean {
+  // A client sends nothing to a node from which it is cut off.
+  const cutsClient = links.some(({ from, to, cut }) => cut && (isClient(from) || isClient(to)))
+  if (links.length === 0 || cutsClient || !Number.isFinite(reportedMs)) return false
+  const sinceMs = Math.min(startMs, reportedMs)
+  return links.every((link) => (usedMs.get(linkName(link)) ?? Number.NEGATIVE_INFINITY) < sinceMs)
+}

@@ -1,0 +1,31 @@
+/** Decides whether a saved lab has the mode's final checks. It has them only if the session gives reason to expect that they pass. */
+import { NOTHING_LOST } from '../../../models/id-workload.ts'
+import type { Mode } from '../../../protocol/mode.ts'
+import { innermostCommand, isDataCommand } from '../../command-classification.ts'
+import type { SavedStep, SessionEnd } from './session-types.ts'
+
+export interface SavedChecks {
+  readonly areOn: boolean
+  readonly caveats: readonly string[]
+}
+
+export function savedChecksOf(steps: readonly SavedStep[], end: SessionEnd | undefined, checks: Mode['checks']): SavedChecks {
+  if (end === undefined) return { areOn: true, caveats: [] }
+  // What caused one violation may also break a check that the user has not seen.
+  if (end.violations.length > 0) return { areOn: false, caveats: [] }
+  if (checks.includes(NOTHING_LOST) && onlyReadsKeys(steps))
+    return { areOn: false, caveats: ['The lab has no final checks, since no write was acknowledged.'] }
+  if (end.unjudgedChecks.length === 0) return { areOn: true, caveats: [] }
+  const names = end.unjudgedChecks.join(' and ')
+  return {
+    areOn: false,
+    caveats: [`The lab has no final checks, since you have not seen ${names} pass. To keep them, type "check" first.`],
+  }
+}
+
+/** Whether keys were read, but no write was acknowledged that could be lost. */
+function onlyReadsKeys(steps: readonly SavedStep[]): boolean {
+  const served = steps.filter(({ entry }) => entry.printed?.answer.status === 'ok').map(({ command }) => innermostCommand(command))
+  const ofKeys = served.filter((command) => isDataCommand(command) && command.name !== 'mode-data')
+  return ofKeys.length > 0 && !served.some(({ name }) => name === 'load') && ofKeys.every(({ effect }) => effect === 'read')
+}

@@ -1,0 +1,60 @@
+/** A session that a person saves is a lab that passes on the simulated computer, without an option and without a warning. */
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import * as fc from 'fast-check'
+import { expect, it } from 'vitest'
+import { freshFolder, runBuilt } from '../built-cli-runner.ts'
+import { type ModeName, PROFILES } from '../generated/mode-profiles.ts'
+import { download, play, type Rerun, rerun, type SavedSession } from './save-and-run.ts'
+import { type Place, sessionPlans } from './sessions.ts'
+
+const MODES = Object.keys(PROFILES) as ModeName[]
+/** A saved lab is a new run, in which a race can end otherwise. So a large sample may have a few failures. */
+const MIN_SHARE = 0.85
+
+async function failuresOf(modes: readonly ModeName[], place: Place, numRuns: number, seed: number): Promise<Rerun[]> {
+  const failures: Rerun[] = []
+  for (const [index, mode] of modes.entries()) {
+    const sessions: SavedSession[] = []
+    for (const plan of await fc.sample(sessionPlans(mode, place), { numRuns, seed: seed + index, plugins: [fc.unbiased()] })) {
+      const { lines, frame } = await play(plan)
+      sessions.push({ plan, lines, text: await download(frame) })
+    }
+    failures.push(...(await rerun(sessions, ['--simulated'])).filter(({ problems }) => problems.length > 0))
+  }
+  return failures
+}
+
+function described(failures: readonly Rerun[]): string {
+  return failures.map(({ lines, text, problems }) => [lines.join('; '), text, ...problems].join('\n')).join('\n\n')
+}
+
+it('downloads of Raft and Dynamo pass', { timeout: 300_000 }, async () => {
+  expect(described(await failuresOf(['raft', 'dynamo'], 'page', 2, 1))).toBe('')
+})
+
+it('a session from a pipe passes with other leaders', { timeout: 120_000 }, async () => {
+  const folder = freshFolder()
+  const lines = [
+    'wait 2s',
+    'put a 1',
+    'kill n1',
+    'wait 3s',
+    'get a',
+    'restart n1',
+    'wait 2s',
+    'sleep n2',
+    'wake n2',
+    'kill n3',
+    'save s.md',
+  ]
+  await runBuilt(['--simulated', '--seed', '1'], lines.join('\n'), folder)
+  expect(readFileSync(join(folder, 's.md'), 'utf8')).not.toMatch(/\bn\d/)
+  expect(await runBuilt(['run', 's.md', '--simulated', '--seed', '2', '--repeat', '3'], '', folder)).toMatchObject({ code: 0 })
+})
+
+it.for(['page', 'prompt'] as const)('sessions of every mode pass, from the %s', { tags: 'deep' }, async (place) => {
+  const numRuns = 5
+  const failures = await failuresOf(MODES, place, numRuns, Number(process.env.SPLITBRAIN_SEED || 1))
+  expect(1 - failures.length / (MODES.length * numRuns), described(failures)).toBeGreaterThanOrEqual(MIN_SHARE)
+})

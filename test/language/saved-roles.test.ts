@@ -1,0 +1,111 @@
+import { expect, it } from 'vitest'
+import type { SeenCluster, SessionEnd } from '../../src/language/lab-file/saved/session-types.ts'
+import { saveLab } from '../../src/language/lab-file/session-export.ts'
+import { raft } from './mode-syntax-fixtures.ts'
+
+const IDS = ['n1', 'n2', 'n3', 'n4', 'n5']
+
+const CALM: SeenCluster = {
+  leader: 'n1',
+  electedMs: 0,
+  live: IDS,
+  dead: [],
+  down: 0,
+  unreachable: [],
+  lastTargets: [],
+  isHealthy: true,
+  healthSinceMs: 0,
+  hasFaults: false,
+  hasScheduledChange: false,
+  hasLoad: false,
+  impairedLinks: [],
+}
+
+type Given = readonly [text: string, seen?: Partial<SeenCluster>, lengthMs?: number]
+
+function cutOff(leader: string, ...unreachable: string[]): Partial<SeenCluster> {
+  return { leader, unreachable, hasFaults: true, isHealthy: false }
+}
+
+function killed(leader: string, ...dead: string[]): Partial<SeenCluster> {
+  return { ...cutOff(leader, ...dead), dead, down: dead.length, lastTargets: dead, live: IDS.filter((id) => !dead.includes(id)) }
+}
+
+/** The commands begin 100 ms apart, which is no pause. Each is answered with `ok`, or the value `v`. */
+function saved(given: readonly Given[], end?: Partial<SessionEnd>): string[] {
+  const transcript = given.map(([text, seen, lengthMs = 0], i) => ({
+    text,
+    startMs: i * 100,
+    endMs: i * 100 + lengthMs,
+    printed: { answer: { status: 'ok' as const, value: 'v' }, lines: ['v'] },
+    seen: { ...CALM, ...seen },
+  }))
+  const traffic = { reportedMs: Number.NEGATIVE_INFINITY, usedMs: new Map() }
+  const calmEnd = { atMs: given.length * 100, speed: 1, seen: CALM, violations: [], unjudgedChecks: [], idleFaults: [], traffic }
+  const session = { title: 'T', mode: 'raft', nodes: 5, seed: '1', settings: [], transcript, ...(end && { end: { ...calmEnd, ...end } }) }
+  const result = saveLab(session, { modes: [raft] })
+  if (!result.ok) throw new Error(result.why)
+  const lines = result.text.split('\n')
+  return lines.slice(lines.indexOf('```lab') + 1, lines.lastIndexOf('```')).map((line) => line.replace(/^> /, ''))
+}
+
+it('waits for the successor of a leader, and follows the old one', () => {
+  expect(saved([['kill n1'], ['put n1 n4 via=n4', killed('n4', 'n1')], ['restart n1', killed('n4', 'n1')]])).toEqual([
+    'let leader1 = leader',
+    'kill $leader1',
+    'expect leader != $leader1 within 30s',
+    'put n1 n4 via=leader',
+    'restart $leader1',
+  ])
+})
+
+it('follows the node that a typed role chose', () => {
+  expect(saved([['kill follower'], ['restart n3', killed('n1', 'n3')]])).toEqual([
+    'let follower1 = follower',
+    'kill $follower1',
+    'restart $follower1',
+  ])
+})
+
+it("names a node anew once the faults have ended, and leaves the user's variables alone", () => {
+  expect(saved([['let follower1 = term'], ['kill n2'], ['restart n2', killed('n1', 'n2')], ['kill n2', { leader: 'n2' }]])).toEqual([
+    'let follower1 = term',
+    'let follower2 = follower',
+    'kill $follower2',
+    'restart $follower2',
+    'kill leader',
+  ])
+})
+
+it('writes the largest side of a partition as the rest', () => {
+  expect(saved([['partition n3 n4 n5 | n1,n2']])).toEqual(['partition rest | leader,follower'])
+})
+
+it('keeps the ids of followers that a role cannot tell apart', () => {
+  expect(saved([['isolate n2'], ['kill n3', cutOff('n1', 'n2')], ['kill n1', killed('n1', 'n3')]])).toEqual([
+    'isolate n2',
+    'kill n3',
+    'kill leader',
+  ])
+})
+
+it.each([
+  ['after 2s kill n1', 'after 2s kill $leader1'],
+  ['expect leader = n1', 'expect leader = $leader1'],
+  ['expect commit(n1) > 0', 'expect commit($leader1) > 0'],
+])('gives %s a variable, since a role would be resolved later', (text, line) => {
+  expect(saved([[text]])).toEqual(['let leader1 = leader', line])
+})
+
+it('accepts any answer to a request that raced with a fault, and to reads until the next write', () => {
+  const lines = saved([['put a 1', {}, 150], ['kill n1'], ['get a'], ['put a v'], ['get a']])
+  expect(lines).toEqual(['put a 1 &', '*', 'kill leader', 'await all', 'get a', '*', 'put a v', 'get a', 'v'])
+})
+
+it('leaves out a cut of links that carried nothing', () => {
+  const seen = { ...CALM, ...cutOff('n1'), impairedLinks: [{ from: 'n2', to: 'n3', cut: true }] }
+  const linesAfter = (usedMs: number) =>
+    saved([['put a 1'], ['cut n2 -> n3']], { seen, traffic: { reportedMs: 150, usedMs: new Map([['n2>n3', usedMs]]) } })
+  expect(linesAfter(50)[1]).toMatch(/^# Not saved: cut n2 -> n3/)
+  expect(linesAfter(150)).toEqual(['put a 1', 'cut n2 -> n3', 'wait 1s', 'expect not healthy'])
+})
