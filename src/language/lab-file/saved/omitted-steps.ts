@@ -2,6 +2,7 @@
 import { isClient } from '../../../protocol/endpoint-ids.ts'
 import type { ParsedCommand } from '../../command-ast.ts'
 import { innermostCommand, isClientCommand } from '../../command-classification.ts'
+import { commandsThatEnd } from '../../commands/command-table.ts'
 import { idsOf } from './node-mentions.ts'
 import { linkName, type SavedStep, type SeenCluster, type SeenTraffic, type SessionEnd, type TranscriptEntry } from './session-types.ts'
 
@@ -42,7 +43,8 @@ function isIdleFault(steps: readonly SavedStep[], at: number, end: SessionEnd, o
   const [step, ...later] = steps.slice(at)
   if (step?.entry.seen === undefined || step.command.effect !== 'fault') return false
   const { entry, command } = step
-  const laterLinks = [...later.flatMap(({ entry: { seen } }) => seen ?? []), end.seen].map(({ impairedLinks }) => impairedLinks)
+  const laterStates = [...later.flatMap(({ entry: { seen } }) => seen ?? []), end.seen]
+  const laterLinks = laterStates.map(({ impairedLinks }) => impairedLinks)
   const earlier = new Set(step.entry.seen.impairedLinks.map(linkName)).difference(omittedLinks)
   const [after = []] = laterLinks
   const added = after.filter((link) => !earlier.has(linkName(link)))
@@ -50,14 +52,15 @@ function isIdleFault(steps: readonly SavedStep[], at: number, end: SessionEnd, o
   const given = steps.filter((each) => each.command.text === command.text)
   const hasEndedIdle = end.idleFaults.filter((text) => text === command.text).length === given.length
   const mayBeIdle = impairsLinks(command) && !hasRepaired && !later.some((each) => isUnreported(each, end.traffic))
-  const isIdle = hasEndedIdle || isCoveredByCut(command, laterLinks) || (mayBeIdle && areIdle(added, entry.startMs, end.traffic))
+  const stayDead = step.entry.seen.dead.filter((id) => laterStates.every(({ dead }) => dead.includes(id)))
+  const isIdle = hasEndedIdle || isCoveredByCut(command, laterLinks) || (mayBeIdle && areIdle(added, entry.startMs, end.traffic, stayDead))
   if (isIdle) for (const link of added) omittedLinks.add(linkName(link))
   else if (impairsLinks(command)) omittedLinks.clear()
   return isIdle
 }
 
-function impairsLinks({ endedBy = [] }: ParsedCommand): boolean {
-  return endedBy.some((repair) => ['heal', 'link', 'release'].includes(repair))
+function impairsLinks({ name }: ParsedCommand): boolean {
+  return commandsThatEnd(name).some((repair) => ['heal', 'link', 'release'].includes(repair))
 }
 
 /** At full speed, the network reports a request's messages only up to a second later. */
@@ -74,10 +77,10 @@ function isCoveredByCut(command: ParsedCommand, laterLinks: readonly Links[]): b
   return laterLinks.every((links) => names.every((name) => links.some((link) => link.cut && linkName(link) === name)))
 }
 
-function areIdle(links: Links, startMs: number, { reportedMs, usedMs }: SeenTraffic): boolean {
+function areIdle(links: Links, startMs: number, { reportedMs, usedMs }: SeenTraffic, dead: readonly string[]): boolean {
   // A client sends nothing to a node from which it is cut off.
   const cutsClient = links.some(({ from, to, cut }) => cut && (isClient(from) || isClient(to)))
   if (links.length === 0 || cutsClient || !Number.isFinite(reportedMs)) return false
   const sinceMs = Math.min(startMs, reportedMs)
-  return links.every((link) => (usedMs.get(linkName(link)) ?? Number.NEGATIVE_INFINITY) < sinceMs)
+  return links.every((link) => dead.includes(link.from) || (usedMs.get(linkName(link)) ?? Number.NEGATIVE_INFINITY) < sinceMs)
 }

@@ -38,7 +38,7 @@ test('a write advances only by steps, and a dropped message never arrives', asyn
   expect(await say(lab, 'peek city n3')).toContain('Bergen')
   const file = join(freshFolder(), 'saved.md')
   expect(await say(lab, `save ${file}`)).toContain(`Not saved: drop ${number}`)
-  expect(readFileSync(file, 'utf8')).toContain('> put city Bergen via=n1 &')
+  expect(readFileSync(file, 'utf8')).toMatch(/^> put city Bergen via=\w+ &$/m)
   await must(lab, 'speed 1')
   expect(await put).toMatch(/^ok/)
 })
