@@ -102,6 +102,12 @@ it('accepts any answer to a request that raced with a fault, and to reads until 
   expect(lines).toEqual(['put a 1 &', '*', 'kill leader', 'await all', 'get a', '*', 'put a v', 'get a', 'v'])
 })
 
+it('does not claim the health of a cluster that still recovers', () => {
+  const recovering = { ...CALM, hasFaults: true, isHealthy: false }
+  const lines = saved([['kill n2'], ['restart n2', killed('n1', 'n2')]], { atMs: 600, seen: recovering })
+  expect(lines.at(-1)).toBe('expect failed = 0')
+})
+
 it('leaves out a cut of links that carried nothing', () => {
   const seen = { ...CALM, ...cutOff('n1'), impairedLinks: [{ from: 'n2', to: 'n3', cut: true }] }
   const linesAfter = (usedMs: number) =>

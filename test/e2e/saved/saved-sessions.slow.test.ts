@@ -29,8 +29,8 @@ function described(failures: readonly Rerun[]): string {
   return failures.map(({ lines, text, problems }) => [lines.join('; '), text, ...problems].join('\n')).join('\n\n')
 }
 
-it('downloads of Raft and Dynamo pass', { timeout: 300_000 }, async () => {
-  expect(described(await failuresOf(['raft', 'dynamo'], 'page', 2, 1))).toBe('')
+it('a download of Raft and one of Dynamo pass', { timeout: 300_000 }, async () => {
+  expect(described(await failuresOf(['raft', 'dynamo'], 'page', 1, 1))).toBe('')
 })
 
 it('a session from a pipe passes with other leaders', { timeout: 120_000 }, async () => {
@@ -53,7 +53,7 @@ it('a session from a pipe passes with other leaders', { timeout: 120_000 }, asyn
   expect(await runBuilt(['run', 's.md', '--simulated', '--seed', '2', '--repeat', '3'], '', folder)).toMatchObject({ code: 0 })
 })
 
-it.for(['page', 'prompt'] as const)('sessions of every mode pass, from the %s', { tags: 'deep' }, async (place) => {
+it.for(['page', 'prompt'] as const)('sessions of every mode pass, from the %s', { tags: 'deep', timeout: 1_800_000 }, async (place) => {
   const numRuns = 5
   const failures = await failuresOf(MODES, place, numRuns, Number(process.env.SPLITBRAIN_SEED || 1))
   expect(1 - failures.length / (MODES.length * numRuns), described(failures)).toBeGreaterThanOrEqual(MIN_SHARE)

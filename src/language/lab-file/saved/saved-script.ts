@@ -19,6 +19,8 @@ const MIN_LAST_FAULT_MS = 1_000
 
 /** In this much host time, the screen shows a change. */
 const SAMPLE_MS = 300
+/** For this long after a repair, a cluster that is not healthy may still become so. */
+const RECOVERY_MS = 5_000
 
 export function isPartOfExperiment({ name, effect }: ParsedCommand): boolean {
   return effect !== 'session' && name !== 'pending'
@@ -136,12 +138,14 @@ function closingClaimOf(steps: readonly SavedStep[], omissions: Omissions, end: 
   if (last?.entry.seen === undefined || seen.hasScheduledChange) return null
   if (givesVerdict(last.command) && !seen.hasLoad) return null
   if (!seen.hasFaults) return seen.hasLoad ? 'ended-ops > 0' : 'healthy within 30s'
-  // A fault that is not saved may have decided the health.
-  const hasOmittedFault = [...omissions.keys()].some(({ command }) => command.effect === 'fault')
-  if (hasOmittedFault) return `failed = ${seen.down}`
+  const repair = steps.findLast(({ command }) => command.effect === 'repair')
+  const sinceRepairMs = end.atMs - (repair?.entry.endMs ?? Number.NEGATIVE_INFINITY)
   // The screen does not yet show whether the repair has left any failure.
-  if (last.command.effect === 'repair' && end.atMs - last.entry.endMs < SAMPLE_MS * end.speed) return null
-  return seen.isHealthy ? 'not unhealthy' : 'not healthy'
+  if (sinceRepairMs < SAMPLE_MS * end.speed) return null
+  if (seen.isHealthy) return 'not unhealthy'
+  const hasOmittedFault = [...omissions.keys()].some(({ command }) => command.effect === 'fault')
+  // A fault that is not saved may have decided the health, and so may a recovery that is still under way.
+  return hasOmittedFault || sinceRepairMs < RECOVERY_MS ? `failed = ${seen.down}` : 'not healthy'
 }
 
 /**
