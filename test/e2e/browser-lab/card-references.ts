@@ -20,7 +20,7 @@ export interface RestingCard {
   readonly moment: Moment
   readonly scene: PictureScene
   readonly log: readonly RunEvent[]
-  /** It has followed the step's frames, as in the page. */
+  /** It has followed the step's frames, so it may still lag behind `moment`, as in the page. */
   readonly animation: Animation
 }
 

@@ -24,6 +24,8 @@ import { TEST_MS } from './page-actions.ts'
 const BROKEN = /\b(?:null|undefined|NaN)\b/
 /** A new cluster is shown once it is healthy, but after this time at the latest. */
 const WARM_UP_MS = 3_000
+/** After a `step`, the picture may take this long to show what the card says. */
+const GLIDE_MS = 500
 
 function brokenValues(value: unknown): string[] {
   if (typeof value === 'string' || typeof value === 'number') return BROKEN.test(`${value}`) ? [`${value}`] : []
@@ -76,7 +78,7 @@ function watch(setup: { lesson: string; inMode?: string }, onScene = (_scene) =>
       reader.goTo(index)
       const moment = showMoment(reader.still('still'))
       sent.view = reader.nextView('still') ?? sent.view
-      sent.animation.advance(Number.POSITIVE_INFINITY)
+      sent.animation.advance(GLIDE_MS)
       sent.log.push(...playhead.log.take())
       for (const thing of missingFrom({ ...sent, moment })) seen.missing.add(`card ${index + 1}: ${thing}`)
     }

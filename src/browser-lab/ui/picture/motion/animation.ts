@@ -9,6 +9,8 @@ import { isStillPossible, sampleFlights } from './sampled-flights.ts'
 const FOLLOW_MS = 60
 const STEP_MS = 150
 const SETTLED_NS = 20_000
+/** A step skips this last share of its way, which is too slow to see. The messages that it sends appear only at its end. */
+const SKIPPED_SHARE = 0.05
 /** A timer's report is older than its scene. A deadline that differs by less than this share of the timeout is the same one. */
 const TIMER_TOLERANCE = 0.03
 /** A longer gap between two moments means that the user has moved the slider. */
@@ -30,6 +32,8 @@ export class Animation {
   /** Lab time in slow motion. At speed 1 it is the session's time, by which the sample is played. */
   #shownNs = 0
   #targetNs = 0
+  /** The distance to `#targetNs` when that was set. */
+  #distanceNs = 0
   #atMs = 0
   /** Set if the messages have a clock of their own. The timers then follow this lab time. */
   #timerNs: number | null = null
@@ -68,6 +72,7 @@ export class Animation {
       this.#timers = new Map()
       this.#shownNs = targetNs
     } else if (!this.isMoving) this.#shownNs = this.#targetNs
+    if (targetNs !== this.#targetNs) this.#distanceNs = targetNs - this.#shownNs
     this.#targetNs = targetNs
     this.#atMs = atMs
     this.#timerNs = flightNs === undefined ? null : labNs
@@ -90,8 +95,10 @@ export class Animation {
 
   /** Moves the shown time towards that of the newest moment. An infinite `elapsedMs` reaches it. */
   advance(elapsedMs: number): void {
-    const left = (this.#targetNs - this.#shownNs) * Math.exp(-elapsedMs / (this.#scene?.slowMotion?.speed === 0 ? STEP_MS : FOLLOW_MS))
-    this.#shownNs = this.#targetNs - (left < SETTLED_NS ? 0 : left)
+    const isStep = this.#scene?.slowMotion?.speed === 0
+    const left = (this.#targetNs - this.#shownNs) * Math.exp(-elapsedMs / (isStep ? STEP_MS : FOLLOW_MS))
+    const settledNs = Math.max(SETTLED_NS, isStep ? SKIPPED_SHARE * this.#distanceNs : 0)
+    this.#shownNs = this.#targetNs - (left < settledNs ? 0 : left)
   }
 
   #timersOf({ nodes, nowNs, slowMotion }: PictureScene): ReadonlyMap<EndpointId, Timer> {
