@@ -31,6 +31,7 @@ export interface SavableSession extends Pick<LabPort, 'setup'> {
   readonly traffic: SeenTraffic
 }
 
+/** With `nowNs`, it does not read the clock, not even its speed. The page relies on that, since a reading changes the run. */
 export function savableSession({ run, session, setup }: LabPort, nowNs = run.clock.nowNs()): SavableSession {
   const { measured, transcript, traffic } = session
   return {
@@ -40,7 +41,7 @@ export function savableSession({ run, session, setup }: LabPort, nowNs = run.clo
     transcript,
     length: transcript.length,
     nowNs,
-    speed: run.clock.speed,
+    speed: run.sceneTracker.scene.slowMotion?.speed ?? 1,
     seen: seenClusterOf(run, session),
     traffic,
     shown: run.sceneTracker.scene,

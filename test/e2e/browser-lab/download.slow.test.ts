@@ -6,6 +6,7 @@ import { parseLink } from '../../../src/browser-lab/run/link.ts'
 import { labDownloadOf } from '../../../src/browser-lab/worker/lab-download.ts'
 import { Playhead } from '../../../src/browser-lab/worker/playhead.ts'
 import { summariseVerdicts } from '../../../src/events/history-verdicts.ts'
+import { savableSession } from '../../../src/lab/commands/saved-session.ts'
 import { freshFolder, runBuilt } from '../built-cli-runner.ts'
 import { give, withRun } from './node-runs.ts'
 
@@ -70,6 +71,14 @@ it.each([
   const { text } = await downloadAfter(`mode=${mode}`, [request, 'kill n1'])
   expect(await runLab(text)).toMatchObject({ code: 0 })
 })
+
+it('keeps each moment ready for a download without reading the clock, which would change the run', () =>
+  withRun({ mode: 'raft' }, async (run) => {
+    await give(run, 'isolate n1')
+    const [firstNs, secondNs] = [run.lab.nowNs(), run.lab.nowNs()]
+    savableSession(run.lab, 0)
+    expect(run.lab.nowNs() - secondNs).toBe(secondNs - firstNs)
+  }))
 
 it('carries several violations, after a check that the user typed', { timeout: 120_000 }, async () => {
   const lines = ['partition n1 n2 | n3', 'append k a via=n1', 'append k b via=n3', 'heal', 'wait 5s', 'get k', 'check nothing-lost']
