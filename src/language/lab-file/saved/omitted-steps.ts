@@ -1,10 +1,18 @@
 /** Finds the steps of a session that a saved lab cannot repeat, or for which it would get a warning. */
 import { isClient } from '../../../protocol/endpoint-ids.ts'
-import type { ParsedCommand } from '../../command-ast.ts'
+import type { LinkExpr, ParsedCommand } from '../../command-ast.ts'
 import { innermostCommand, isClientCommand } from '../../command-classification.ts'
 import { commandsThatEnd } from '../../commands/command-table.ts'
 import { idsOf } from './node-mentions.ts'
-import { linkName, type SavedStep, type SeenCluster, type SeenTraffic, type SessionEnd, type TranscriptEntry } from './session-types.ts'
+import {
+  type Link,
+  linkName,
+  type SavedStep,
+  type SeenCluster,
+  type SeenTraffic,
+  type SessionEnd,
+  type TranscriptEntry,
+} from './session-types.ts'
 
 type Links = SeenCluster['impairedLinks']
 
@@ -52,8 +60,10 @@ function isIdleFault(steps: readonly SavedStep[], at: number, end: SessionEnd, o
   const given = steps.filter((each) => each.command.text === command.text)
   const hasEndedIdle = end.idleFaults.filter((text) => text === command.text).length === given.length
   const mayBeIdle = impairsLinks(command) && !hasRepaired && !later.some((each) => isUnreported(each, end.traffic))
+  // A cut of links that are cut already adds none.
+  const struck = command.name === 'cut' ? (namedLinks(command.link)?.map((link) => ({ ...link, cut: true })) ?? added) : added
   const stayDead = step.entry.seen.dead.filter((id) => laterStates.every(({ dead }) => dead.includes(id)))
-  const isIdle = hasEndedIdle || isCoveredByCut(command, laterLinks) || (mayBeIdle && areIdle(added, entry.startMs, end.traffic, stayDead))
+  const isIdle = hasEndedIdle || isCoveredByCut(command, laterLinks) || (mayBeIdle && areIdle(struck, entry.startMs, end.traffic, stayDead))
   if (isIdle) for (const link of added) omittedLinks.add(linkName(link))
   else if (impairsLinks(command)) omittedLinks.clear()
   return isIdle
@@ -71,10 +81,16 @@ function isUnreported({ entry: { speed = 1, endMs }, command }: SavedStep, { rep
 /** Whether the command slows or damages the messages of a link that stays cut. */
 function isCoveredByCut(command: ParsedCommand, laterLinks: readonly Links[]): boolean {
   if (command.name !== 'link' || command.change.kind !== 'bend') return false
-  const { from: near, to: far } = command.change.link
-  if ([near, far].some((set) => idsOf(set).length < set.items.length)) return false
-  const names = idsOf(near).flatMap((a) => idsOf(far).flatMap((b) => [linkName({ from: a, to: b }), linkName({ from: b, to: a })]))
+  const names = namedLinks(command.change.link)?.map(linkName)
+  if (names === undefined) return false
   return laterLinks.every((links) => names.every((name) => links.some((link) => link.cut && linkName(link) === name)))
+}
+
+/** Returns null unless both sides are given by the ids of nodes. */
+function namedLinks({ from: near, to: far, oneWay }: LinkExpr): readonly Link[] | null {
+  if ([near, far].some((set) => idsOf(set).length < set.items.length)) return null
+  const forward = idsOf(near).flatMap((from) => idsOf(far).map((to) => ({ from, to })))
+  return oneWay ? forward : [...forward, ...forward.map(({ from, to }) => ({ from: to, to: from }))]
 }
 
 function areIdle(links: Links, startMs: number, { reportedMs, usedMs }: SeenTraffic, dead: readonly string[]): boolean {
