@@ -1,10 +1,12 @@
 /** The messages between the page and its worker. A worker runs one session; the page starts a new worker for the next. */
 
+import type { LessonProgress } from '../course/lessons/progress.ts'
 import type { MessageRecord } from '../events/event-types.ts'
 import type { Scene } from '../events/scene/scene.ts'
 import type { HealthState } from '../protocol/mode.ts'
 import type { Area } from '../tui/screen/types.ts'
 import type { RunEvent } from './diagram/run-event.ts'
+import type { ChallengeResult } from './lesson/challenge-result.ts'
 import type { AllowedMoves, LessonInput, LessonView } from './lesson/lesson-view.ts'
 import type { MenuLesson } from './menu-lesson.ts'
 import type { PageContent } from './pack/page-content.ts'
@@ -71,8 +73,8 @@ export type ToWorker =
       readonly type: 'open'
       readonly request: SessionRequest
       readonly content: PageContent
-      /** The files of lesson progress, by name. */
-      readonly progress: Readonly<Record<string, string>>
+      /** The user's progress, by the name of the lesson. */
+      readonly progress: ReadonlyMap<string, LessonProgress>
       /** The lines that the user typed in earlier sessions of this page. */
       readonly history: readonly string[]
       readonly size: Area
@@ -108,20 +110,21 @@ export type FromWorker =
   | { readonly type: 'events'; readonly events: readonly RunEvent[] }
   | { readonly type: 'marks'; readonly marks: readonly TimelineMark[] }
   | { readonly type: 'lessons'; readonly lessons: readonly MenuLesson[] }
-  | { readonly type: 'progress'; readonly files: Readonly<Record<string, string>> }
+  /** The progress of this run alone. The checkpoint that has made it follows. */
+  | { readonly type: 'progress'; readonly progress: LessonProgress }
   | { readonly type: 'typed'; readonly line: string }
   /** Asks for a new session: for `play`, or for an input in the past. */
   | { readonly type: 'reopen'; readonly request: SessionRequest }
-  /** The link from which a reload continues. `hasInput` is set if it has an input that the last one lacked. */
+  /** The link from which a reload continues. */
   | {
       readonly type: 'checkpoint'
       readonly fragment: string
       readonly stepDigests: readonly number[] | undefined
-      readonly hasInput: boolean
-      readonly isLessonOver: boolean
-      readonly hasAllAnswers: boolean
+      /** Whether the lesson is over, with an answer to each question. */
+      readonly isComplete: boolean
+      readonly result: ChallengeResult | null
     }
-  | { readonly type: 'link'; readonly fragment: string }
+  | { readonly type: 'link'; readonly fragment: string; readonly result: ChallengeResult | null }
   /** `caveat` says what the lab does not repeat. */
   | { readonly type: 'lab'; readonly text: string; readonly caveat?: string }
   /** Something that the user asked for was not done. The session goes on. */

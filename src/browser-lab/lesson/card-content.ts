@@ -2,7 +2,7 @@
 
 import { progressCounts } from '../../course/lessons/lesson-builder.ts'
 import { currentPartIndex } from '../../course/lessons/player/position.ts'
-import { choiceOrder, countUnanswered, hasAnswers } from '../../course/lessons/player/questions.ts'
+import { choiceOrder, countUnanswered, hasAnswers, openQuestion } from '../../course/lessons/player/questions.ts'
 import type { LessonOutcome, PlayState, Variables } from '../../course/lessons/player/state.ts'
 import { capitalise, isCheckStep, joinWithAnd } from '../../course/lessons/player/step-display.ts'
 import type { LabBlock, Prediction } from '../../language/lab-file/lab-file-types.ts'
@@ -125,9 +125,9 @@ function questionBody(at: number, chosen: number | undefined, isReview: boolean,
     text: richInline(choices[index]?.text ?? '', context, WITHOUT_CONTROLS),
     isChosen: index === chosen,
   }))
-  return {
-    question: { text: richInline(question, context), choices: shown, isOpen: state.phase.kind === 'asking' && state.phase.at === at },
-  }
+  const isAsked = state.phase.kind === 'asking' && state.phase.at === at
+  const isOpen = isAsked || (isReview && openQuestion(state) === at)
+  return { question: { text: richInline(question, context), choices: shown, isOpen } }
 }
 
 function feedbackLines({ question, choices, because }: Prediction, chosen: number | undefined): readonly Line[] {
@@ -162,12 +162,21 @@ function endBody(state: PlayState, context: TextContext): Body {
     case 'judging':
       return { lines: [['dim', 'The lab repairs everything, and checks the run…']] }
     case 'done':
-      return verdictBody(state, phase.outcome)
+      return withOpenQuestion(verdictBody(state, phase.outcome), state, context)
     case 'broken':
       return { lines: [['bad', literal(`The lab cannot continue: ${phase.why}`)]] }
     default:
       return {}
   }
+}
+
+function withOpenQuestion(verdict: Body, state: PlayState, context: TextContext): Body {
+  const at = openQuestion(state)
+  if (at === null) return verdict
+  const chosen = state.atLast.get(at)
+  const wrong = (state.lesson.parts[at] as Prediction).choices[chosen ?? -1]
+  const reply: readonly Line[] = wrong === undefined ? [] : [['bad', `Not that one. ${capitalise(wrong.why ?? '')}`]]
+  return { ...verdict, ...questionBody(at, chosen, true, state, context), lines: [...reply, ...(verdict.lines ?? [])] }
 }
 
 function verdictBody(state: PlayState, { suite, next }: LessonOutcome): Body {

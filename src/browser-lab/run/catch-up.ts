@@ -8,6 +8,7 @@ import { haveSameStops, isSameStop, type LessonStop, type Outline, withoutHeadin
 import { type Place, placeOf } from '../../course/lessons/places/place.ts'
 import { releasedOutline } from '../../course/lessons/places/released-outlines.ts'
 import { currentPartIndex } from '../../course/lessons/player/position.ts'
+import { openQuestion } from '../../course/lessons/player/questions.ts'
 import type { Lesson, PlayState } from '../../course/lessons/player/state.ts'
 import type { LabPart } from '../../language/lab-file/lab-file-types.ts'
 import { fnv1a } from '../../util/fnv1a.ts'
@@ -107,6 +108,11 @@ function inputTowardsPlace(state: PlayState, outline: readonly LessonStop[], tar
     if (index !== undefined && index !== phase.again?.wrong) return { type: 'choose', index }
     if (isReview) return place.stage === 'over' ? { type: 'advance' } : null
     return isAtTarget ? null : { type: 'pass' }
+  }
+  const open = openQuestion(state)
+  if (open !== null) {
+    const index = place.reviewAnswers.get(outline.find(({ at }) => at === open)?.id ?? '')
+    return index === undefined || index === state.atLast.get(open) ? null : { type: 'choose', index }
   }
   if (isAtTarget) return phase.kind === 'ready' && place.stage !== 'stops' ? { type: 'advance' } : null
   const task = pendingTask(state)

@@ -9,11 +9,17 @@ const LOST_RUN = 'The earlier run cannot be continued. The page or the lesson ma
 const CAUGHT_UP =
   "The page or the lesson has changed since this run was made. Today's lesson was played up to the same place. The answers are kept, except to questions that have changed."
 
-/** A notice ends with its session. */
+const UNSTORED =
+  'This browser cannot store your work: its storage is full or turned off. Before you close the page, use Copy link or Hand in.'
+
+/** A notice ends with its session, except the one about the storage. */
 export function Notices(): JSX.Element {
   const session = useLab((state) => state.session)
+  const hasUnstoredWork = useLab((state) => state.hasUnstoredWork)
+  const [isUnstoredRead, setUnstoredRead] = useState(false)
   return (
     <div class="notices" role="alert">
+      {hasUnstoredWork && !isUnstoredRead && <Notice onClose={() => setUnstoredRead(true)} text={UNSTORED} />}
       <SessionNotices key={session} />
     </div>
   )

@@ -3,24 +3,27 @@
 import { wordOfLink } from '../../marking/hand-in-words.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { MAX_RUN_EVENTS } from '../diagram/run-event.ts'
+import { type ChallengeResult, isWorse } from '../lesson/challenge-result.ts'
 import type { LessonView } from '../lesson/lesson-view.ts'
 import type { View } from '../lesson/show-comment.ts'
 import type { ColourScheme, FromWorker, Moment, SessionRequest, ToWorker } from '../messages.ts'
 import type { PageContent } from '../pack/page-content.ts'
 import { cardOf, linkOf, namesPictureAlone, parseLink, withFinishedNote, withView, withWord } from '../run/link.ts'
 import { newRecording, type Recording, type Setup } from '../run/recording.ts'
-import { isWorse, resultOf } from './challenge-result.ts'
 import type { LabState } from './lab-state.ts'
-import { LessonRuns } from './lesson-runs.ts'
 import type { PageData } from './page-data.ts'
-import { labDigestOf, recordingOf, type SavedRun, withOwnWord } from './saved-run.ts'
+import { type LessonRecord, type RunChange, runToContinue } from './record/lesson-record.ts'
+import { RecordStore } from './record/record-store.ts'
+import { RunKeeper } from './record/run-keeper.ts'
+import { labDigestOf, labDigestsOf, recordingOf, type SavedRun, withOwnWord } from './saved-run.ts'
 import { lessonOf, shownSetup } from './shown-lab.ts'
-import { loadProgress, storeProgress } from './stored-progress.ts'
 import { TerminalPane } from './terminal/terminal-pane.ts'
 
 const MAX_HISTORY = 200
 /** At this speed a message takes half a second, and an election a few seconds. */
 const FIRST_SPEED = 'speed 1/20'
+/** The messages with which the user acts in a run. */
+const ACTIONS: readonly ToWorker['type'][] = ['keys', 'submit', 'lesson']
 
 /** What happens once, and is no part of the state. */
 export type LabNews = Extract<FromWorker, { readonly type: 'link' | 'lab' | 'declined' }>
@@ -34,6 +37,7 @@ const NO_RUN = {
   differsFrom: null,
   link: null,
   saved: null,
+  offeredRun: null,
   isShared: false,
   hasLostRun: false,
   hasCaughtUp: false,
@@ -50,6 +54,7 @@ export class LabClient {
     phase: { name: 'starting' },
     setup: null,
     lessons: [],
+    hasUnstoredWork: false,
     historyEntry: 0,
     isPictureAlone: false,
     showsAll: false,
@@ -57,19 +62,18 @@ export class LabClient {
   }
   readonly #data: PageData
   readonly #listeners = new Set<(news: LabNews | null) => void>()
-  readonly #lessonRuns = new LessonRuns(location.pathname)
-  /** The runs to hand in. Only another finished run replaces one, or in a challenge one that is no worse. */
-  readonly #finishedRuns = new LessonRuns(location.pathname, 'finished')
+  readonly #records: RecordStore
+  /** Null in a free lab and in a shared run. */
+  #keeper: RunKeeper | null = null
   /** Set during the replay of a saved run: what to do if it fails, and if it gives another run. */
   #resuming: { readonly onFailure: () => void; readonly onDifference?: () => void } | null = null
-  /** The progress of this visit, in case the browser stores none. */
-  #progress: Readonly<Record<string, string>> = {}
   #history: readonly string[] = []
   #worker: Worker | null = null
   #scheme: ColourScheme = 'light'
 
   constructor(data: PageData) {
     this.#data = data
+    this.#records = new RecordStore(location.pathname, labDigestsOf(data.content))
     document.addEventListener('visibilitychange', () => this.send({ type: 'visibility', isHidden: document.hidden }))
   }
 
@@ -91,45 +95,48 @@ export class LabClient {
       const { setup, untilMs } = recording
       const jump = cardOf(fragment)
       if (untilMs > 0)
-        this.#open({ recording, waits: true, isShared: true, jump }, { ...view, link: { fragment, untilMs } }, wordOfLink(fragment))
+        this.#open(
+          { recording, waits: true, isShared: true, jump },
+          { ...view, link: { fragment, untilMs } },
+          { word: wordOfLink(fragment) },
+        )
       else this.#resume(setup, view, saved, jump)
     } catch (error) {
       this.#close(messageOf(error), { ...NO_RUN, ...view, session: this.state.session + 1, setup: null, link: { fragment, untilMs: 0 } })
     }
   }
 
-  /** Starts a new run, and then gives it `lines`. After a shared run, the user's own run of the lesson is kept until the first input. */
+  /** Starts a new run, and then gives it `lines`. The stored runs of a lesson stay. */
   start(setup: Setup, lines?: readonly string[]): void {
-    if ('lesson' in setup && !this.state.isShared) this.#lessonRuns.set(setup.lesson, null)
     this.#open(newRequest(setup, lines), this.#entryFor(setup))
   }
 
-  /** Continues the user's own run of the lesson, finished or not, or else starts it. */
-  openLesson(lesson: string): void {
-    this.#resume({ lesson }, this.#entryFor({ lesson }))
+  /** Continues this stored run of the lesson, or the latest one, finished or not. Without one, it starts the lesson. */
+  openLesson(lesson: string, run: SavedRun | null = null): void {
+    const setup = (run && recordingOf(run)?.setup) ?? { lesson }
+    this.#resume(setup, this.#entryFor(setup), run)
   }
 
-  /** Returns the user's own finished run of a lesson, or the best run of a challenge. */
-  finishedRunOf(lesson: string): SavedRun | null {
-    const stored = this.#finishedRuns.get(lesson)
-    if (stored === null) return null
-    const run = withOwnWord(stored)
-    if (run !== stored) this.#finishedRuns.set(lesson, run)
-    return { ...run, fragment: withWord(run.fragment, run.word) }
+  recordOf(lesson: string): LessonRecord {
+    return this.#records.read(lesson)
   }
 
   /** Opens the shown lesson in another of its modes, at the same card. */
   switchMode(inMode: string): void {
     const [lesson, jump] = [lessonOf(this.state), this.state.lesson?.index]
-    if (lesson !== null) this.#open({ ...newRequest({ lesson, inMode }), jump }, this.#entryFor({ lesson, inMode }))
+    if (lesson !== null) this.#resume({ lesson, inMode }, this.#entryFor({ lesson, inMode }), null, jump)
   }
 
-  /** Starts the shown mode or lesson again, or opens the page's first lab if that could not be opened. */
+  /** Discards the shown run and starts its mode or lesson again, or opens the page's first lab if that could not be opened. */
   startAgain(): void {
-    const { phase, scene } = this.state
+    const { phase, scene, saved } = this.state
     const setup = shownSetup(this.state)
-    if (setup === null || (phase.name === 'closed' && scene === null)) this.#resume(this.#firstSetup, this.#entryFor(this.#firstSetup))
-    else this.start(setup)
+    if (setup === null || (phase.name === 'closed' && scene === null)) {
+      this.#resume(this.#firstSetup, this.#entryFor(this.#firstSetup))
+      return
+    }
+    if (saved !== null) this.#keeper?.discard(saved)
+    this.start(setup)
   }
 
   /** Runs commands as if they were pasted at the prompt. */
@@ -138,6 +145,8 @@ export class LabClient {
   }
 
   send(message: ToWorker): void {
+    const { saved } = this.state
+    if (saved?.isUntouched && ACTIONS.includes(message.type)) this.#update({ saved: { ...saved, isUntouched: undefined } })
     this.#worker?.postMessage(message)
   }
 
@@ -176,30 +185,23 @@ export class LabClient {
     return isSame ? {} : { historyEntry: historyEntry + 1, chosenViews: null }
   }
 
-  /** Opens the first of these that works: the run of the history's entry, the user's stored run of the lesson, and a new run. */
-  #resume(setup: Setup, change: Partial<LabState>, ofEntry: SavedRun | null = null, jump?: number): void {
-    const saved = ofEntry ?? this.#storedRunOf(setup, jump !== undefined, change.hasLostRun !== true)
-    const giveUp = (): void => {
-      if ('lesson' in setup && ofEntry === null) this.#lessonRuns.set(setup.lesson, null)
-      this.#resume(setup, { ...change, hasLostRun: true }, null, jump)
+  /** Opens the first of these that works: the given run, the user's stored run of the lesson, and a new run. A run that fails stays stored. */
+  #resume(setup: Setup, change: Partial<LabState>, given: SavedRun | null = null, jump?: number): void {
+    const stored = 'lesson' in setup ? runToContinue(this.recordOf(setup.lesson), { inMode: setup.inMode, card: jump }) : undefined
+    const openFirst = ([run, ...others]: readonly SavedRun[], shown: Partial<LabState>): void => {
+      if (run === undefined) this.#open({ ...newRequest(setup), jump }, shown, { isUntouched: true })
+      else this.#continue(withOwnWord(run), shown, () => openFirst(others, { ...shown, hasLostRun: true }), jump)
     }
-    if (saved === null) this.#open({ ...newRequest(setup), jump }, change)
-    else this.#continue(setup, withOwnWord(saved), change, giveUp, jump)
-  }
-
-  /** A lesson has one stored run, which may be of another mode. It will not do for a link that names a mode or a card. */
-  #storedRunOf(setup: Setup, namesCard: boolean, mayBeFinished: boolean): SavedRun | null {
-    if (!('lesson' in setup)) return null
-    const saved = this.#lessonRuns.get(setup.lesson) ?? (mayBeFinished ? this.#finishedRuns.get(setup.lesson) : null)
-    const stored = saved && recordingOf(saved)?.setup
-    return stored && (namesCard || setup.inMode !== undefined) && linkOf(newRecording(stored)) !== linkOf(newRecording(setup))
-      ? null
-      : saved
+    const isAnother = stored !== undefined && stored.fragment !== given?.fragment
+    openFirst([...(given === null ? [] : [given]), ...(isAnother ? [stored] : [])], change)
   }
 
   /** Replays a saved run exactly. If the lesson was edited or the replay differs, it catches up with the run instead. */
-  #continue(setup: Setup, saved: SavedRun, change: Partial<LabState>, onFailure: () => void, jump?: number): void {
-    const { isShared, card = 0, labDigest, stepDigests } = saved
+  #continue(stored: SavedRun, change: Partial<LabState>, onFailure: () => void, linkedCard?: number): void {
+    const { isShared, card = 0, labDigest, stepDigests } = stored
+    // A jump to the run's own card would run that card's step.
+    const jump = linkedCard === card ? undefined : linkedCard
+    const saved: SavedRun = jump === undefined ? stored : { ...stored, isUntouched: true }
     const recording = recordingOf(saved)
     const catchUp = (recording: Recording): void => {
       // The saved card is left out, since an edit may have moved it.
@@ -207,8 +209,10 @@ export class LabClient {
       this.#resuming = { onFailure }
     }
     if (recording === null) onFailure()
-    else if (recording.inputs.length === 0 && !isShared) this.#open({ ...newRequest(setup), card, jump }, change)
-    else if (labDigest !== labDigestOf(recording.setup, this.content)) catchUp(recording)
+    else if (recording.inputs.length === 0 && !isShared) {
+      const { defaults: _, ...setup } = recording.setup
+      this.#open({ ...newRequest(setup), card, jump }, change, { word: saved.word, isUntouched: saved.isUntouched })
+    } else if (labDigest !== labDigestOf(recording.setup, this.content)) catchUp(recording)
     else {
       this.#open({ recording, isShared, card, jump }, { ...change, saved })
       this.#resuming = { onFailure, onDifference: () => catchUp(recording) }
@@ -216,7 +220,7 @@ export class LabClient {
   }
 
   /** Ending the old worker frees all its memory, and stops any computation. */
-  #open(request: SessionRequest, change: Partial<LabState>, word?: string): void {
+  #open(request: SessionRequest, change: Partial<LabState>, notes: Pick<SavedRun, 'word' | 'isUntouched'> = {}): void {
     this.#resuming = null
     this.#worker?.terminate()
     const worker = this.#data.startWorker()
@@ -224,12 +228,14 @@ export class LabClient {
     worker.onmessage = ({ data }: MessageEvent<FromWorker>) => worker === this.#worker && this.#receive(data, request)
     worker.onerror = ({ message }) => worker === this.#worker && this.#close(message ?? 'the browser could not start the worker')
     const { content } = this.#data
-    const progress = { ...this.#progress, ...loadProgress() }
+    const progress = this.#records.progress()
     this.send({ type: 'open', request, content, progress, history: this.#history, size: this.terminal.size, scheme: this.#scheme })
     this.send({ type: 'visibility', isHidden: document.hidden })
     const { recording, isShared = false } = request
     const { setup } = recording
-    const saved = withOwnWord({ fragment: linkOf(recording), labDigest: labDigestOf(setup, content), isShared, word })
+    const saved = withOwnWord({ fragment: linkOf(recording), labDigest: labDigestOf(setup, content), isShared, ...notes })
+    const caughtUpWith = request.catchUp === undefined ? undefined : (change.saved ?? undefined)
+    this.#keeper = 'lesson' in setup && !isShared ? new RunKeeper(this.#records, setup.lesson, caughtUpWith) : null
     this.#update({ ...NO_RUN, session: this.state.session + 1, phase: { name: 'starting' }, setup, saved, isShared, ...change })
   }
 
@@ -249,6 +255,7 @@ export class LabClient {
       case 'ready':
         this.#resuming = null
         this.#update({ phase: { name: 'running' }, differsFrom: message.differs ? (recording.origin?.build ?? '') : null })
+        if (this.state.saved !== null) this.#keep({ run: this.state.saved })
         break
       case 'moment':
         this.#show(message.moment)
@@ -266,7 +273,7 @@ export class LabClient {
         this.#update({ lessons: message.lessons })
         break
       case 'progress':
-        this.#keepProgress(message.files)
+        this.#keeper?.noteProgress(message.progress)
         break
       case 'typed':
         this.#history = [...this.#history, message.line].slice(-MAX_HISTORY)
@@ -278,14 +285,12 @@ export class LabClient {
         this.#reopen(message.request)
         break
       case 'link':
-        this.#tell({ type: 'link', fragment: withView(this.#withNotes(message.fragment), this.state.isPictureAlone) })
+        this.#tell({ ...message, fragment: withView(this.#withNotes(message.fragment, message.result), this.state.isPictureAlone) })
         break
       case 'stopped':
-        this.#forgetLessonRun()
         this.#update({ phase: { name: 'stopped', why: message.why } })
         break
       case 'closed':
-        this.#forgetLessonRun()
         this.#close(message.why)
         break
       default:
@@ -293,13 +298,13 @@ export class LabClient {
     }
   }
 
-  #withNotes(run: string): string {
-    const [lesson, view] = [lessonOf(this.state), this.state.lesson]
+  #withNotes(run: string, result: ChallengeResult | null): string {
+    const lesson = lessonOf(this.state)
     if (lesson === null) return run
     const fragment = withWord(run, this.state.saved?.word)
-    const finished = this.#finishedRuns.get(lesson)
-    const isAsGood = view !== null && finished?.result !== undefined && !isWorse(resultOf(view), finished.result)
-    return finished === null || isAsGood ? fragment : withFinishedNote(fragment)
+    const { handIn } = this.recordOf(lesson)
+    const isAsGood = handIn?.result !== undefined && !isWorse(result, handIn.result)
+    return handIn === null || isAsGood ? fragment : withFinishedNote(fragment)
   }
 
   #fallbackFor(message: FromWorker): (() => void) | undefined {
@@ -314,59 +319,36 @@ export class LabClient {
   #reopen(request: SessionRequest): void {
     const { isShared, historyEntry, link, saved } = this.state
     if (request.recording.origin === undefined) this.start(request.recording.setup)
-    else if (request.catchUp !== undefined) this.#open(request, { link, hasCaughtUp: true }, saved?.word)
-    else this.#open({ ...request, isShared }, { historyEntry: historyEntry + 1 }, saved?.word)
+    else if (request.catchUp !== undefined) this.#open(request, { link, hasCaughtUp: true }, { word: saved?.word })
+    else this.#open({ ...request, isShared }, { historyEntry: historyEntry + 1 }, { word: saved?.word })
   }
 
-  /** If a lesson is open in several tabs, the stored run is that of the tab with the latest input. */
-  #save(
-    { fragment, stepDigests, hasInput, isLessonOver, hasAllAnswers }: Extract<FromWorker, { readonly type: 'checkpoint' }>,
-    setup: Setup,
-  ): void {
-    const [before, lesson] = [this.state.saved, lessonOf(this.state)]
+  #save({ fragment, stepDigests, isComplete, result }: Extract<FromWorker, { readonly type: 'checkpoint' }>, setup: Setup): void {
+    const before = this.state.saved
     if (before === null) return
-    const saved = { ...before, fragment, labDigest: labDigestOf(setup, this.content), stepDigests }
-    if (lesson !== null && !saved.isShared) {
-      if (hasAllAnswers) this.#finishedRuns.set(lesson, saved)
-      if (hasInput && !isLessonOver) this.#lessonRuns.set(lesson, saved)
-      else this.#lessonRuns.replace(lesson, before, isLessonOver ? null : saved)
-    }
-    this.#update({ saved })
-  }
-
-  /** A run that cannot go on would fail again on the next visit. */
-  #forgetLessonRun(): void {
-    const [saved, lesson] = [this.state.saved, lessonOf(this.state)]
-    if (saved !== null && lesson !== null) this.#lessonRuns.replace(lesson, saved, null)
+    const run = { ...before, fragment, labDigest: labDigestOf(setup, this.content), stepDigests }
+    this.#keep({ run, isComplete, result: result ?? undefined })
   }
 
   #showLesson(lesson: LessonView): void {
-    const { saved, lesson: before } = this.state
-    this.#keepBestRun(lesson)
-    this.#update({
-      lesson,
-      ...(saved !== null && saved.card !== lesson.index && { saved: { ...saved, card: lesson.index } }),
-      ...(`${before?.direction.views ?? []}` !== `${lesson.direction.views}` && { chosenViews: null }),
-    })
+    const { saved, lesson: before, phase } = this.state
+    const { index: card, mode } = lesson
+    this.#update({ lesson, ...(`${before?.direction.views ?? []}` !== `${lesson.direction.views}` && { chosenViews: null }) })
+    if (saved === null || (saved.card === card && saved.mode === mode)) return
+    const run = { ...saved, card, mode }
+    // A replay may still turn out to differ.
+    if (phase.name === 'starting' || phase.name === 'replaying') this.#update({ saved: run })
+    else this.#keep({ run })
   }
 
-  /** The latest checkpoint is never behind the card, so it has the moves that the card shows. */
-  #keepBestRun(view: LessonView): void {
-    const [saved, challenge, result] = [this.state.saved, lessonOf(this.state), resultOf(view)]
-    if (saved === null || saved.isShared || challenge === null || result === null) return
-    if (!isWorse(result, this.#finishedRuns.get(challenge)?.result)) this.#finishedRuns.set(challenge, { ...saved, result })
+  #keep(change: Pick<RunChange, 'run' | 'isComplete' | 'result'>): void {
+    const stored = this.#keeper?.keep(change)
+    this.#update({ saved: change.run, ...stored })
   }
 
   #show(moment: Moment): void {
     const { scene, link } = this.state
     this.#update({ moment, scene: moment.scene ?? scene, link: link !== null && moment.endMs > link.untilMs ? null : link })
-  }
-
-  #keepProgress(files: Readonly<Record<string, string>>): void {
-    const isFirst = Object.keys(this.#progress).length === 0
-    this.#progress = { ...this.#progress, ...files }
-    if (!storeProgress(files) && isFirst)
-      this.#tell({ type: 'declined', why: 'this browser does not let the page store your progress. It is lost when you close the page' })
   }
 
   #close(why: string, change: Partial<LabState> = {}): void {

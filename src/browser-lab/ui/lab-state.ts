@@ -38,6 +38,10 @@ export interface LabState {
   readonly showsAll: boolean
   /** What a reload continues. Null if the lab has failed. */
   readonly saved: SavedRun | null
+  /** A stored run of the lesson that the user may have expected in place of this one. */
+  readonly offeredRun: SavedRun | null
+  /** Whether the browser has refused to store some of the user's work. */
+  readonly hasUnstoredWork: boolean
   /** Whether this session stands in for a saved run that could not be continued. */
   readonly hasLostRun: boolean
   /** Whether this session has given a saved run's inputs to a page or a lesson that has changed since. */

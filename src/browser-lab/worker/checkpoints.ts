@@ -1,6 +1,7 @@
 /** Tells the page up to which moment a reload must replay the run. */
-import { countUnanswered } from '../../course/lessons/player/questions.ts'
+import { isComplete } from '../../course/lessons/player/questions.ts'
 import { summariseVerdicts } from '../../events/history-verdicts.ts'
+import { resultOf } from '../lesson/challenge-result.ts'
 import type { FromWorker } from '../messages.ts'
 import { stepDigestsOf } from '../run/catch-up.ts'
 import { linkOf } from '../run/link.ts'
@@ -35,9 +36,13 @@ export class Checkpoints {
     this.#last = present
     const fragment = linkOf(this.#run.recording(this.#build, atMs, hash))
     const stepDigests = lesson ? stepDigestsOf(lesson.lesson) : undefined
-    const isLessonOver = lesson?.phase.kind === 'done'
-    const hasAllAnswers = isLessonOver && countUnanswered(lesson) === 0
-    this.#post({ type: 'checkpoint', fragment, stepDigests, hasInput, isLessonOver, hasAllAnswers })
+    this.#post({
+      type: 'checkpoint',
+      fragment,
+      stepDigests,
+      isComplete: lesson !== null && isComplete(lesson),
+      result: resultOf(lesson?.game),
+    })
   }
 }
 

@@ -1,10 +1,9 @@
-/** Lists the page's lessons, and saves the user's progress in them. */
-import { readdirSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
+/** Lists the page's lessons, and reports the user's progress in them. */
 import { COURSE_TERMS } from '../../course/glossary/course-terms.ts'
 import { type LessonInfo, lessonList, lessonStatus, nextLesson, scoreLabel } from '../../course/lessons/catalogue.ts'
 import type { ProgressSaver } from '../../course/lessons/lesson-lab.ts'
-import { type LessonProgress, readProgress, saveProgress } from '../../course/lessons/progress-store.ts'
+import type { LessonProgress } from '../../course/lessons/progress.ts'
+import { readProgress, saveProgress } from '../../course/lessons/progress-store.ts'
 import { themeTitles } from '../../runner/lesson-index.ts'
 import type { MenuLesson } from '../menu-lesson.ts'
 import type { FromWorker } from '../messages.ts'
@@ -39,15 +38,23 @@ function playedAtMs(progress: LessonProgress | null): number {
   return atMs > Date.now() ? 0 : atMs
 }
 
-export function createSaver(lesson: string, mayCount: () => boolean, post: (message: FromWorker) => void): ProgressSaver {
+export interface SavedLesson {
+  mayCount(): boolean
+  /** A lesson counts as finished only if it can be handed in. */
+  hasAllAnswers(): boolean
+}
+
+export function createSaver(lesson: string, run: SavedLesson, post: (message: FromWorker) => void): ProgressSaver {
   return {
-    saveProgress(progress) {
+    saveProgress(ofPlayer) {
+      if (!run.mayCount()) return
       // The player reads the simulated clock, which starts at the same date in every run.
       const at = new Date().toISOString()
-      const finishedAt = progress.finishedAt === null ? null : at
-      if (!mayCount() || saveProgress(PROGRESS, lesson, { ...progress, at, finishedAt }) !== null) return
-      const files = readdirSync(PROGRESS).map((name) => [name, readFileSync(join(PROGRESS, name), 'utf8')])
-      post({ type: 'progress', files: Object.fromEntries(files) })
+      const isFinished = ofPlayer.finishedAt !== null && run.hasAllAnswers()
+      const progress = { ...ofPlayer, at, finishedAt: isFinished ? at : null }
+      post({ type: 'progress', progress })
+      // The worker's own copy is only for the list of lessons.
+      saveProgress(PROGRESS, lesson, progress)
       post({ type: 'lessons', lessons: menuLessons() })
     },
     next: () => nextLesson(listLessons(), lesson),

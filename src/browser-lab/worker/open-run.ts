@@ -1,4 +1,5 @@
 /** Opens a session's run, and shows a new cluster as soon as it is healthy. The screen's code is loaded only afterwards. */
+import { countUnanswered } from '../../course/lessons/player/questions.ts'
 import type { LabEvent } from '../../events/event-types.ts'
 import type { FromWorker, SessionRequest } from '../messages.ts'
 import { PACKAGE_FOLDER } from '../pack/page-content.ts'
@@ -28,9 +29,11 @@ export async function openRun(request: SessionRequest, post: (message: FromWorke
     await (await import('../run/setup-settings.ts')).checkSettings(setup.mode, setup.settings)
   // No progress is saved during an exact replay, which is abandoned if it differs from what the user did.
   let isLive = (): boolean => false
+  const mayCount = (): boolean => !isShared && isLive()
+  const hasAllAnswers = (): boolean => run.player !== null && countUnanswered(run.player.state) === 0
   const saver =
-    'lesson' in setup ? (await import('./lesson-progress.ts')).createSaver(setup.lesson, () => !isShared && isLive(), post) : undefined
-  const run = await RecordedRun.open(setup, { saver, baseDir: PACKAGE_FOLDER })
+    'lesson' in setup ? (await import('./lesson-progress.ts')).createSaver(setup.lesson, { mayCount, hasAllAnswers }, post) : undefined
+  const run: RecordedRun = await RecordedRun.open(setup, { saver, baseDir: PACKAGE_FOLDER })
   isLive = () => catchUp !== undefined || run.nowMs > untilMs || run.inputs.at(-1)?.atMs === untilMs
   const playhead = new Playhead(run)
   const earlyEvents: LabEvent[] = []

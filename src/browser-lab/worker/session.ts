@@ -9,6 +9,7 @@ import { isQuitCommand } from '../../tui/prompt/input-conventions.ts'
 import { isUsageError } from '../../tui/session/lab-interface.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { residentBytes } from '../../util/io/procfs.ts'
+import { resultOf } from '../lesson/challenge-result.ts'
 import type { LessonInput } from '../lesson/lesson-view.ts'
 import type { FromWorker, SessionRequest, ToWorker } from '../messages.ts'
 import { placeInChangedLesson } from '../run/catch-up.ts'
@@ -117,6 +118,7 @@ export class Session {
     this.#state = 'running'
     this.#playhead.toPresent()
     this.#playhead.isHeld = waits
+    if (catchUp !== undefined) this.#checkpoints.note(this.#playhead.present)
     this.#reader?.resumeAt(card)
     if (card > 0 || catchUp !== undefined) this.#pacer.skip()
     if (jump !== undefined) this.#jumpTo(jump)
@@ -213,7 +215,8 @@ export class Session {
         this.#pacer.isHidden = message.isHidden
         break
       case 'export':
-        if (message.as === 'link') this.#post({ type: 'link', fragment: linkOf(this.#recordingUpTo(playhead.frame)) })
+        if (message.as === 'link')
+          this.#post({ type: 'link', fragment: linkOf(this.#recordingUpTo(playhead.frame)), result: resultOf(playhead.frame.lesson?.game) })
         else void labDownloadOf(playhead.frame, playhead.timeline.at(0)).then(this.#post)
     }
   }

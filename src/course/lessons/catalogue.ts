@@ -15,7 +15,7 @@ import { estimateLessonMs } from './duration-estimates.ts'
 import { isOfTheme, isOfWeek } from './lesson-lookup.ts'
 import { type ListedPath, pathsOf, suggestedOrder } from './paths.ts'
 import type { NextLesson } from './player/state.ts'
-import { type LessonProgress, learntOf } from './progress-store.ts'
+import { type LessonProgress, learntOf } from './progress.ts'
 
 const COLUMNS = 80
 /** The prompt indents an answer, and would wrap a full line a second time. */

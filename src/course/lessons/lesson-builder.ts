@@ -11,7 +11,7 @@ import { type GameState, hasSeenSolution, roundOf } from '../challenges/game-sta
 import { estimateBlockMs } from './duration-estimates.ts'
 import { predictionScore } from './player/questions.ts'
 import type { Lesson, PlayState } from './player/state.ts'
-import type { LessonProgress } from './progress-store.ts'
+import type { LessonProgress } from './progress.ts'
 
 /**
  * Returns the version of the lab file for `mode`, or for its first mode if null. Throws UsageError if the file does not support the mode.

@@ -14,7 +14,7 @@ import { type nextLesson, readLesson } from './catalogue.ts'
 import { PACE_MS } from './duration-estimates.ts'
 import { chooseRun, createLesson, findHeadingIndex } from './lesson-builder.ts'
 import { LessonPlayer } from './player/player.ts'
-import type { LessonProgress } from './progress-store.ts'
+import type { LessonProgress } from './progress.ts'
 
 export interface ProgressSaver {
   saveProgress(progress: LessonProgress): void

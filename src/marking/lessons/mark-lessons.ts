@@ -1,7 +1,7 @@
 /** `splitbrain mark` with a lesson as its key: replays each student's link in the teacher's lesson, and gives a point for finishing it. */
 import { join } from 'node:path'
 import { lessonNameOf } from '../../course/lessons/catalogue.ts'
-import type { LessonProgress } from '../../course/lessons/progress-store.ts'
+import type { LessonProgress } from '../../course/lessons/progress.ts'
 import type { LabSource } from '../../runner/lab-loader.ts'
 import { ciSliceOf } from '../../util/ci-slice.ts'
 import { messageOf } from '../../util/error-message.ts'

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { isWorse } from '../../../src/browser-lab/ui/challenge-result.ts'
+import { isWorse } from '../../../src/browser-lab/lesson/challenge-result.ts'
 
 it('ranks a repair above fewer moves, and any win above none', () => {
   const ascending = [

@@ -23,6 +23,8 @@ export function stateWith(change: Partial<LabState> = {}): LabState {
     isShared: false,
     isPictureAlone: false,
     saved: null,
+    offeredRun: null,
+    hasUnstoredWork: false,
     hasLostRun: false,
     hasCaughtUp: false,
     historyEntry: 0,

@@ -13,7 +13,7 @@ import {
   weekOrThemeLines,
 } from '../../../src/course/lessons/catalogue.ts'
 import { chooseRun, createLesson, findHeadingIndex, playCommand } from '../../../src/course/lessons/lesson-builder.ts'
-import type { LessonProgress } from '../../../src/course/lessons/progress-store.ts'
+import type { LessonProgress } from '../../../src/course/lessons/progress.ts'
 import { bundledLabName, labsFolder } from '../../../src/runner/bundled-labs.ts'
 import { loadLabs, readLabs } from '../../../src/runner/lab-loader.ts'
 import { movedLessons, readCourseWeeks } from '../../../src/runner/lesson-index.ts'

@@ -99,6 +99,11 @@ describe('the place of a run', () => {
     expect(place(stops, `${inputs} choose:1 advance`)).toMatchObject({ answers, reviewAnswers: new Map([[idOf('x'), 1]]), stage: 'over' })
   })
 
+  it("has an answer that was given after the lesson's end", () => {
+    const { reviewAnswers } = place('qx ba', 'pass advance advance advance choose:0 choose:1')
+    expect(reviewAnswers).toEqual(new Map([[idOf('x'), 1]]))
+  })
+
   it('is at the end after an answer in the review, however few steps were counted', () => {
     expect(place('qx ba', 'choose:0 do:get advance! advance! choose:1')).toMatchObject({ reached: 2, stage: 'over' })
   })

@@ -3,7 +3,7 @@
 import { chooseRun, createLesson } from '../../../src/course/lessons/lesson-builder.ts'
 import { LessonPlayer } from '../../../src/course/lessons/player/player.ts'
 import type { Lesson, PlayState } from '../../../src/course/lessons/player/state.ts'
-import type { LessonProgress } from '../../../src/course/lessons/progress-store.ts'
+import type { LessonProgress } from '../../../src/course/lessons/progress.ts'
 import { labContext } from '../../../src/lab/context/lab-file-context.ts'
 import { Lab } from '../../../src/lab/lab.ts'
 import { optionsFromSettings } from '../../../src/lab/run/options-from-settings.ts'

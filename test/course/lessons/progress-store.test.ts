@@ -1,7 +1,8 @@
 import { chmodSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { type LessonProgress, readProgress, saveProgress } from '../../../src/course/lessons/progress-store.ts'
+import type { LessonProgress } from '../../../src/course/lessons/progress.ts'
+import { readProgress, saveProgress } from '../../../src/course/lessons/progress-store.ts'
 import { freshFolder } from '../../lab/real-lab.ts'
 
 const half: LessonProgress = { mode: 'raft', steps: 2, of: 4, right: 1, asked: 2, at: '2026-11-20T10:00:00.000Z', finishedAt: null }

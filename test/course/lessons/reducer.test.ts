@@ -1,7 +1,7 @@
 /** Tests the lesson reducer with every key in every phase, without a cluster. */
 import { expect, test } from 'vitest'
 import { progressCounts } from '../../../src/course/lessons/lesson-builder.ts'
-import { choiceOrder } from '../../../src/course/lessons/player/questions.ts'
+import { choiceOrder, isComplete, openQuestion } from '../../../src/course/lessons/player/questions.ts'
 import { nextStopIndex, type PlayTransition, reducePlay, retryStartIndex, startPlay } from '../../../src/course/lessons/player/reducer.ts'
 import type { PlayInput, PlayState } from '../../../src/course/lessons/player/state.ts'
 import type { CaseResult, CaseStatus } from '../../../src/report/result.ts'
@@ -178,6 +178,19 @@ test('a wrongly answered question is repeated at the end until it is correct or 
   const open = reducePlay(right.state, enter)
   expect(open.effects).toEqual([{ type: 'judge' }])
   expect(progressCounts(open.state)).toMatchObject({ right: 0, learnt: 1, asked: 2 })
+})
+
+test('a finished lesson still takes answers to the questions that were left open', () => {
+  const left = after(...toLast, { type: 'pass' }, enter, end(10), enter, enter, enter)
+  const done = reducePlay(left.state, { type: 'judged', outcome: { suite: {}, next: null } }).state
+  const choose = (state: PlayState, choice: number): PlayTransition => reducePlay(state, { type: 'choose', choice })
+  expect([openQuestion(done), isComplete(done), choose(done, 7).effects]).toEqual([1, false, []])
+  expect(openQuestion(choose(done, 0).state)).toBe(1)
+  const second = choose(done, 1).state
+  expect([openQuestion(second), isComplete(second)]).toEqual([9, false])
+  const { state, effects } = choose(second, 1)
+  expect([openQuestion(state), isComplete(state), effects]).toEqual([null, true, [{ type: 'keep' }]])
+  expect(progressCounts(state)).toMatchObject({ right: 0, learnt: 2 })
 })
 
 test('choices are shuffled differently each time a question is asked, and none is lost', () => {

@@ -4,7 +4,7 @@ import { pathToFileURL } from 'node:url'
 import type { Page } from 'playwright-core'
 import { expect } from 'vitest'
 import type { LabState } from '../../../src/browser-lab/ui/lab-state.ts'
-import type { LessonProgress } from '../../../src/course/lessons/progress-store.ts'
+import type { LessonProgress } from '../../../src/course/lessons/progress.ts'
 import { freshFolder, runBuilt } from '../built-cli-runner.ts'
 
 /** Long enough for the replay of the longest lesson on a busy machine. */
@@ -31,6 +31,6 @@ export function screenText(page: Page): Promise<string> {
 }
 
 export async function storedProgress(page: Page, lesson: string): Promise<LessonProgress | null> {
-  const key = `splitbrain/progress/${lesson.replaceAll('/', '--')}.json`
-  return JSON.parse(await page.evaluate((name) => localStorage.getItem(name) ?? 'null', key))
+  const item = await page.evaluate((name) => localStorage.getItem(`splitbrain/record${location.pathname}#${name}`), lesson)
+  return JSON.parse(item ?? '{}').progress ?? null
 }

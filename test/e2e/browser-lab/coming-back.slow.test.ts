@@ -154,7 +154,7 @@ describeInChromium('coming back to the page', (visit) => {
     const { saved } = await stateOf(page)
     const run = { ...saved, fragment: saved.fragment.replaceAll('put+first+mine', 'save+x.md') }
     await page.addInitScript((state) => history.replaceState(state, ''), run)
-    await page.evaluate(() => localStorage.clear())
+    await page.addInitScript(() => localStorage.clear())
     expect(await reload(page)).toMatchObject({ hasLostRun: true })
     await page.locator('.notice').waitFor()
     expect(await keysOf(page)).toEqual([])

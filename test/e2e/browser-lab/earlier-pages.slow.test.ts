@@ -76,6 +76,8 @@ describeInChromium("today's page", (visit) => {
           const runsKey = Object.keys(storage).find((key) => key.startsWith('splitbrain/runs/'))
           const items = { ...storage, [`splitbrain/runs${new URL(url).pathname}`]: change(storage[runsKey]) }
           await page.evaluate((all) => void Object.assign(localStorage, all), items)
+          await page.reload()
+          await opened(page)
           await page.evaluate((name) => splitbrain.openLesson(name), lesson)
           await page.waitForFunction(
             (name) => splitbrain.state.setup?.lesson === name && splitbrain.state.lesson?.motion === 'still',
@@ -107,6 +109,8 @@ describeInChromium("today's page", (visit) => {
       await opened(page)
       const runs = JSON.stringify([{ lesson, run: { fragment, labDigest: 1, isShared: false, card: 3 } }])
       await page.evaluate((text) => localStorage.setItem(`splitbrain/runs${location.pathname}`, text), runs)
+      await page.reload()
+      await opened(page)
       await page.evaluate((name) => splitbrain.openLesson(name), lesson)
       const { hasLostRun, scene } = await opened(page)
       expect([hasLostRun, scene?.nodes.filter(({ state }) => state === 'dead').length]).toEqual([false, 1])

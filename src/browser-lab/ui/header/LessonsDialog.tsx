@@ -7,16 +7,20 @@ import { plural } from '../../../util/plural.ts'
 import { isUnfinished, lessonToContinue, type MenuLesson } from '../../menu-lesson.ts'
 import { Dialog } from '../Dialog.tsx'
 import { IconButton } from '../IconButton.tsx'
+import type { SavedRun } from '../saved-run.ts'
 import { lessonOf } from '../shown-lab.ts'
 import { useClient, useLab } from '../use-lab.ts'
 import { HandIn } from './HandIn.tsx'
 import { indexLessons, MAX_QUERY_LENGTH, searchLessons } from './lesson-search.ts'
+import { RunList } from './RunList.tsx'
 
 const STATUS_TEXTS: Readonly<Record<MenuLesson['status'], string>> = { new: '', begun: '◐ begun', run: '● played', learnt: '✓ learnt' }
+/** Earlier versions stored some progress without its run. */
+const NO_RUN_KEPT = 'This page does not have your finished run. To hand it in, play it again.'
 
 interface ListProps {
   readonly lessons: readonly MenuLesson[]
-  open(lesson: string): void
+  open(lesson: string, run?: SavedRun): void
 }
 
 interface LessonsDialogProps {
@@ -30,10 +34,10 @@ export function LessonsDialog({ list, showList, onOpen, onClose }: LessonsDialog
   const client = useClient()
   const { lessons } = useLab((state) => ({ lessons: state.lessons }))
   const [query, setQuery] = useState('')
-  const open = (lesson: string): void => {
+  const open = (lesson: string, run?: SavedRun): void => {
     closeWithoutFocus()
     onOpen()
-    client.openLesson(lesson)
+    client.openLesson(lesson, run)
   }
   const challenges = lessons.filter(({ score }) => score !== undefined)
   if (list === 'challenges')
@@ -136,6 +140,7 @@ interface LessonListProps extends ListProps {
 }
 
 function LessonList({ lessons, listedAbove = [], showsWeek = false, open }: LessonListProps): JSX.Element {
+  const client = useClient()
   const current = useLab(lessonOf)
   return (
     <div class="menu-list">
@@ -155,6 +160,8 @@ function LessonList({ lessons, listedAbove = [], showsWeek = false, open }: Less
             <small class="lesson-status">{STATUS_TEXTS[lesson.status]}</small> <small class="muted">{lesson.minutes} min</small>
           </button>
           <HandIn lesson={lesson.name} />
+          {!isUnfinished(lesson) && client.recordOf(lesson.name).handIn === null && <small class="muted no-hand-in">{NO_RUN_KEPT}</small>}
+          <RunList runs={client.recordOf(lesson.name).runs} open={(run) => open(lesson.name, run)} />
         </div>
       ))}
     </div>

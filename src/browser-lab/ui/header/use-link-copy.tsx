@@ -1,6 +1,6 @@
 /** "Copy link" puts a link to the shown moment on the clipboard, or else into a field. */
 import { useEffect, useState } from 'preact/hooks'
-import { describeResult } from '../challenge-result.ts'
+import { describeResult } from '../../lesson/challenge-result.ts'
 import { Dialog } from '../Dialog.tsx'
 import { IconButton } from '../IconButton.tsx'
 import type { SavedRun } from '../saved-run.ts'

@@ -3,6 +3,7 @@
 import { pathsOf } from '../../../course/lessons/paths.ts'
 import { isUnfinished } from '../../menu-lesson.ts'
 import { HandIn } from '../header/HandIn.tsx'
+import { describeRun } from '../header/RunList.tsx'
 import { lessonOf } from '../shown-lab.ts'
 import { verdictOf } from '../status/verdict.ts'
 import { CardMenu, ModeSwitch } from './CardChoice.tsx'
@@ -75,6 +76,7 @@ function Card({ view }: { readonly view: LessonView }): JSX.Element {
         <Remarks remarks={remarks.filter(({ tone }) => tone === 'task')} />
         {view.kind === 'end' && <EndNotes />}
         {phase.name === 'stopped' && <p data-tone="warn">{`The run has stopped. ${sentence(phase.why)}`}</p>}
+        {lesson !== null && <OtherRun lesson={lesson} />}
         {isShared && (
           <p class="shared-note">
             A shared run does not count as your progress.{' '}
@@ -99,6 +101,20 @@ function Card({ view }: { readonly view: LessonView }): JSX.Element {
         {main !== undefined && <Button button={main} look={main.id === 'skip' ? 'main-action' : 'main-action primary'} act={act} />}
       </div>
     </section>
+  )
+}
+
+function OtherRun({ lesson }: { readonly lesson: string }): JSX.Element | null {
+  const client = useClient()
+  const { run } = useLab(({ offeredRun }) => ({ run: offeredRun }))
+  if (run === null) return null
+  return (
+    <p class="other-run">
+      {`Your other run is kept: ${describeRun(run)}.`}{' '}
+      <button type="button" onClick={() => client.openLesson(lesson, run)}>
+        Go to it
+      </button>
+    </p>
   )
 }
 

@@ -121,10 +121,18 @@ class PlaceReader {
   }
 
   #review(due: Stop[], { type, index }: StoredInput): void {
-    const [question] = due
+    const question = due[0] ?? this.#openQuestion
     const isAnswer = type === 'choose' && index !== undefined
     if (question !== undefined && isAnswer) this.#reviewAnswers.set(question.id, index)
     if (type === 'advance' || (isAnswer && question?.right.includes(index))) due.shift()
+  }
+
+  /** The question that takes an answer after the lesson's end. */
+  get #openQuestion(): Stop | undefined {
+    return this.#outline.find(({ kind, id, right }) => {
+      const answer = this.#reviewAnswers.get(id) ?? this.#answers.get(id)
+      return kind === 'question' && (answer === undefined || (right.length > 0 && !right.includes(answer)))
+    })
   }
 
   /** No question is asked twice, not even after a retry. */

@@ -37,6 +37,22 @@ export function countUnanswered(state: PlayState): number {
   return questionsOf(state).filter(({ at, part }) => part.choices[predictions.get(at) ?? atLast.get(at) ?? -1] === undefined).length
 }
 
+/** Returns the first question that a finished lesson still takes an answer to: one without its right answer, or a poll without any. */
+export function openQuestion(state: PlayState): number | null {
+  const { phase, predictions, atLast } = state
+  if (phase.kind !== 'done') return null
+  const open = questionsOf(state).find(({ at, part }) => {
+    const choice = atLast.get(at) ?? predictions.get(at)
+    return part.choices.some(({ right }) => right) ? !isCorrectChoice(part, choice) : choice === undefined
+  })
+  return open?.at ?? null
+}
+
+/** Whether the lesson can be handed in. */
+export function isComplete(state: PlayState): boolean {
+  return state.phase.kind === 'done' && countUnanswered(state) === 0
+}
+
 export function hasAnswers(state: PlayState): boolean {
   return questionsOf(state).some(({ part }) => part.choices.some(({ right }) => right))
 }

@@ -1,10 +1,10 @@
 /** The lesson player's pure reducer: maps a state and an input to the next state and a list of effects. */
-import type { LabPart } from '../../../language/lab-file/lab-file-types.ts'
+import type { LabPart, Prediction } from '../../../language/lab-file/lab-file-types.ts'
 import { unreachable } from '../../../protocol/assert.ts'
 import type { CaseResult } from '../../../report/result.ts'
 import type { StudentChanges } from '../student-changes/fault-state-diff.ts'
 import { lateArrivalOf } from './late-answers.ts'
-import { isCorrectChoice, nextReviewQuestion } from './questions.ts'
+import { isCorrectChoice, nextReviewQuestion, openQuestion } from './questions.ts'
 import type { BlockProgress, Lesson, PlayEffect, PlayInput, PlayNotice, PlayPhase, PlayState, RebuildPlan, StepProgress } from './state.ts'
 
 export interface PlayTransition {
@@ -281,6 +281,7 @@ function onRebuilt(state: PlayState, failed: number | null): PlayTransition {
 
 function choose(state: PlayState, choice: number): PlayTransition {
   const { phase, lesson } = state
+  if (phase.kind === 'done') return answerOpenQuestion(state, choice)
   const part = phase.kind === 'asking' ? lesson.parts[phase.at] : undefined
   if (phase.kind !== 'asking' || part?.kind !== 'predict' || part.choices[choice] === undefined) return withoutEffects(state)
   if (phase.again !== undefined)
@@ -290,6 +291,12 @@ function choose(state: PlayState, choice: number): PlayTransition {
   const predictions = new Map(state.predictions).set(phase.at, choice)
   const transition = advanceTo(withNotice({ ...state, predictions }, []), phase.at + 1)
   return { ...transition, effects: [...transition.effects, { type: 'keep' }] }
+}
+
+function answerOpenQuestion(state: PlayState, choice: number): PlayTransition {
+  const at = openQuestion(state)
+  if (at === null || (state.lesson.parts[at] as Prediction).choices[choice] === undefined) return withoutEffects(state)
+  return { state: withReviewAnswer(state, at, choice), effects: [{ type: 'keep' }] }
 }
 
 /**

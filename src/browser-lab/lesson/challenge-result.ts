@@ -1,6 +1,7 @@
 /** What a run of a challenge has achieved, by which the page chooses the run to hand in. */
+import { type GameState, roundOf } from '../../course/challenges/game-state.ts'
+import { choiceOf } from '../../course/challenges/repair-choice.ts'
 import { plural } from '../../util/plural.ts'
-import type { LessonView } from '../lesson/lesson-view.ts'
 
 export interface ChallengeResult {
   /** Whether the repair holds too, or the challenge has none. */
@@ -9,11 +10,10 @@ export interface ChallengeResult {
   readonly repair: string | null
 }
 
-/** Returns null before a win, and in a lesson. */
-export function resultOf({ challenge, steps = [] }: LessonView): ChallengeResult | null {
-  if (challenge === undefined || challenge.outcome === null) return null
-  // After a repair, the card lists the moves in its outcome.
-  return { isSolved: challenge.round === 'done', moves: steps.length || challenge.outcome.steps.length, repair: challenge.choice }
+/** Returns null before a win, while the game is busy with a line, and in a lesson. */
+export function resultOf(game: GameState | undefined): ChallengeResult | null {
+  if (game === undefined || game.activity !== 'waiting' || roundOf(game) === 'attack') return null
+  return { isSolved: roundOf(game) === 'done', moves: game.moves.length, repair: choiceOf(game.tries)?.name ?? null }
 }
 
 /** A repair counts for more than fewer moves do, since it earns points. */
