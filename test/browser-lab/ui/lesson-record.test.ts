@@ -22,7 +22,7 @@ const PROGRESS = {
 const storeAt = (path: string, digest = 1) => new RecordStore(path, new Map([['a', digest]]))
 
 describe('a record', () => {
-  it('hands in the best win before the solution, and a later one only if there is none', () => {
+  it('hands in the best win before the solution, and a later one only if there is none', async () => {
     const win = fc.record({ moves: fc.integer({ min: 1, max: 5 }), isSolved: fc.boolean(), repair: fc.constant(null) })
     const property = fc.property(fc.array(win), fc.array(win), (own, helped) => {
       let record = EMPTY_RECORD
@@ -33,7 +33,7 @@ describe('a record', () => {
       const [best] = (own.length > 0 ? own : helped).toSorted((a, b) => b.isSolved - a.isSolved || a.moves - b.moves)
       expect(record.handIn?.result).toEqual(best)
     })
-    fc.assert(property)
+    await fc.assert(property)
   })
 
   it('keeps the run to hand in after "Start again"', () => {

@@ -77,7 +77,7 @@ const steps = fc.array(
   { maxLength: 40, size: 'max' },
 )
 
-it('keeps each answer until "Start again", and continues at the latest place', { timeout: 120_000 }, () => {
+it('keeps each answer until "Start again", and continues at the latest place', { timeout: 120_000 }, async () => {
   vi.stubGlobal('document', { addEventListener() {} })
   vi.stubGlobal('location', { pathname: '/page.html' })
   const visit = fc.property(steps, (all) => {
@@ -136,5 +136,5 @@ it('keeps each answer until "Start again", and continues at the latest place', {
       expect(answersIn(Object.values(items).join())).toEqual(expect.arrayContaining([...kept]))
     }
   })
-  fc.assert(visit, { numRuns: repetitions(100, 3_000) })
+  await fc.assert(visit, { numRuns: repetitions(100, 3_000) })
 })
