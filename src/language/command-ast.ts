@@ -37,6 +37,8 @@ export interface SubjectCall {
 
 export interface SetExpr {
   readonly items: readonly SetItem[]
+  /** The nodes that the items may not select. Only `let` accepts it, and `text` ends before it. */
+  readonly except?: SetExpr
   /** The node set as the user wrote it, repeated in the lab's answers and in files written by `save`. */
   readonly text: string
   readonly column: number

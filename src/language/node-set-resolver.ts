@@ -66,17 +66,22 @@ export type GroupResolution = ({ readonly ok: true } & ResolvedGroups) | { reado
 type ItemResolution = { readonly ids: readonly EndpointId[] } | { readonly why: string }
 
 export function resolveSet(set: SetExpr, context: SetContext): SetResolution {
+  const excepted = set.except === undefined ? null : resolveSet(set.except, context)
+  if (excepted?.ok === false) return excepted
+  const excluded = excepted?.ids ?? []
+  const exception = set.except === undefined ? '' : ` except ${set.except.text}`
   const ids: EndpointId[] = []
   const exact = new Set<EndpointId>()
   for (const item of set.items.toSorted((a, b) => resolutionOrder(a) - resolutionOrder(b))) {
-    const picked = pick(item, context, new Set(ids))
-    if ('why' in picked) return { ok: false, why: picked.why }
+    const picked = pick(item, context, new Set([...ids, ...excluded]))
+    if ('why' in picked) return { ok: false, why: isChoice(item) ? `${picked.why}${exception}` : picked.why }
     for (const id of picked.ids) {
+      if (excluded.includes(id)) continue
       if (!ids.includes(id)) ids.push(id)
       if (isExact(item, picked.ids)) exact.add(id)
     }
   }
-  if (ids.length === 0) return { ok: false, why: `${set.text} has no nodes` }
+  if (ids.length === 0) return { ok: false, why: `${set.text}${exception} has no nodes` }
   return { ok: true, ids: ids.sort(compareIds), exact: [...exact].sort(compareIds) }
 }
 
@@ -127,8 +132,12 @@ function pickRestOfZones(names: readonly string[], { zones }: SetContext, taken:
  */
 function resolutionOrder(item: SetItem): number {
   if (item.kind === 'rest') return 3
-  if (item.kind === 'random' || item.kind === 'follow' || item.kind === 'followAll') return 2
+  if (isChoice(item)) return 2
   return item.kind === 'node' || item.kind === 'client' || item.kind === 'helper' || item.kind === 'service' ? 0 : 1
+}
+
+function isChoice({ kind }: SetItem): boolean {
+  return kind === 'random' || kind === 'follow' || kind === 'followAll'
 }
 
 /** The kinds of item that name one endpoint explicitly, and those that do so if they happen to select only one. */

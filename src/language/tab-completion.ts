@@ -124,7 +124,7 @@ function candidatesForKind(kind: ArgKind, before: readonly string[], context: La
     case 'expectation':
       return expectWords(before, context, names)
     case 'binding':
-      return before.includes('=') ? [...setWords(names, context), ...subjectWords(context)] : []
+      return bindingWords(before, context, names)
     case 'setting':
       return settingsAt(context).map(({ name }) => `${name}=`)
     case 'check':
@@ -143,6 +143,12 @@ function candidatesForKind(kind: ArgKind, before: readonly string[], context: La
     case 'word':
       return []
   }
+}
+
+function bindingWords(before: readonly string[], context: LanguageContext, names: CompletionNames): readonly string[] {
+  if (!before.includes('=')) return []
+  if (before.includes('except')) return setWords(names, context)
+  return [...setWords(names, context), ...subjectWords(context), ...(before.at(-1) === '=' ? [] : ['except'])]
 }
 
 function setWords(names: CompletionNames, { mode, zones = [] }: LanguageContext): string[] {

@@ -210,6 +210,7 @@ describe('completion', () => {
     ['put city Oslo as=', 17, ['c0', 'c2']],
     ['partition ha', 10, ['halves']],
     ['partition n1 | re', 15, ['rest']],
+    ['let a = follower exc', 17, ['except']],
     ['chaos start faults=kill,o', 24, ['one-way']],
     ['at 3s kill fo', 11, ['follower', 'followers']],
     ['load se', 5, ['set']],

@@ -63,6 +63,24 @@ describe('a set is resolved once, when its command runs', () => {
     expect(resolveSet(setOf(text), cluster())).toEqual({ ok: true, ids, exact })
   })
 
+  it.each([
+    ['follower except $old', { ids: ['n5'] }],
+    ['random except leader n5', { ids: ['n4'] }],
+    ['followers except n5', { ids: ['n4'] }],
+    ['all except dead,asleep', { ids: ['n1', 'n4', 'n5'] }],
+    ['follower except n4 n5', { why: 'there is no live follower except n4 n5' }],
+    ['n4 except $old', { why: 'n4 except $old has no nodes' }],
+    ['follower except $never', { why: 'there is no variable $never' }],
+  ])('let a = %s', (text, resolution) => {
+    const command = parsed(`let a = ${text}`, { mode: five.mode })
+    if (command.name !== 'let' || command.value.kind !== 'set') throw new Error('no set')
+    for (let seed = 1; seed <= 10; seed++) expect(resolveSet(command.value.set, cluster(seed))).toMatchObject(resolution)
+  })
+
+  it.each(['follower except', 'all except n1 except n2'])('let a = %s is rejected', (text) => {
+    expect(refused(`let a = ${text}`, five)).toMatch(/^column \d+: /)
+  })
+
   it('a variable can refer to a helper process', () => {
     const variable = (): readonly string[] => ['v1']
     expect(resolveSet(setOf('$old'), cluster(1, { helpers: ['v0', 'v1'], variable }))).toMatchObject({ ok: true, ids: ['v1'] })

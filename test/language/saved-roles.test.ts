@@ -18,6 +18,7 @@ const CALM: SeenCluster = {
   hasFaults: false,
   hasScheduledChange: false,
   hasLoad: false,
+  hasFailedLoad: false,
   impairedLinks: [],
 }
 
@@ -81,12 +82,18 @@ it('writes the largest side of a partition as the rest', () => {
   expect(saved([['partition n3 n4 n5 | n1,n2']])).toEqual(['partition rest | leader,follower'])
 })
 
-it('keeps the ids of followers that a role cannot tell apart', () => {
-  expect(saved([['isolate n2'], ['kill n3', cutOff('n1', 'n2')], ['kill n1', killed('n1', 'n3')]])).toEqual([
-    'isolate n2',
-    'kill n3',
-    'kill leader',
-  ])
+it('tells a follower apart from those that a fault has struck', () => {
+  const partitioned = cutOff('n1', 'n2', 'n3')
+  expect(saved([['partition n2 n3 | n1 n4 n5'], ['kill n4', partitioned], ['kill n3', { ...partitioned, ...killed('n1', 'n4') }]])).toEqual(
+    [
+      'let follower1 = follower',
+      'let follower2 = follower except $follower1',
+      'partition $follower1 $follower2 | rest',
+      'let follower3 = follower except $follower1 $follower2',
+      'kill $follower3',
+      'kill $follower2',
+    ],
+  )
 })
 
 it.each([
@@ -102,6 +109,36 @@ it('accepts any answer to a request that raced with a fault, and to reads until 
   expect(lines).toEqual(['put a 1 &', '*', 'kill leader', 'await all', 'get a', '*', 'put a v', 'get a', 'v'])
 })
 
+it('says that a load fails, if it was never served', () => {
+  const failing = { ...cutOff('n1'), hasLoad: true, hasFailedLoad: true }
+  const given: Given[] = [['load start'], ['put a v', failing]]
+  expect(saved([...given, ['load stop', failing]])).toEqual(['load start', 'expect unserved-ops > 0 within 30s', 'put a v', 'load stop'])
+  expect(saved([...given, ['load stop']])).toEqual(['load start', 'put a v', 'load stop'])
+})
+
+it('takes the first leader for the leader of the time before it was seen', () => {
+  expect(
+    saved([
+      ['kill n2', { leader: null }],
+      ['kill n1', killed('n1', 'n2')],
+    ]),
+  ).toEqual(['kill follower', 'kill leader'])
+})
+
+it('does not wait for the return of a deposed leader', () => {
+  const lines = saved([
+    ['isolate n1'],
+    ['kill n2', { ...cutOff('n2', 'n1'), electedMs: 50 }],
+    ['status', { ...killed('n1', 'n2'), electedMs: 50 }],
+  ])
+  expect(lines.slice(2)).toEqual(['expect leader != $leader1 within 30s', 'kill leader', 'status'])
+})
+
+it('leaves out only that one of two equal faults which met nothing', () => {
+  const lines = saved([['isolate n2'], ['heal'], ['isolate n2']], { idleFaults: [{ text: 'isolate n2', sinceMs: 0 }] })
+  expect(lines.slice(0, 3)).toEqual([expect.stringMatching(/^# Not saved: isolate n2/), 'heal', 'isolate follower'])
+})
+
 it('does not claim the health of a cluster that still recovers', () => {
   const recovering = { ...CALM, hasFaults: true, isHealthy: false }
   const lines = saved([['kill n2'], ['restart n2', killed('n1', 'n2')]], { atMs: 600, seen: recovering })
@@ -112,6 +149,6 @@ it('leaves out a cut of links that carried nothing', () => {
   const seen = { ...CALM, ...cutOff('n1'), impairedLinks: [{ from: 'n2', to: 'n3', cut: true }] }
   const linesAfter = (usedMs: number) =>
     saved([['put a 1'], ['cut n2 -> n3']], { seen, traffic: { reportedMs: 150, usedMs: new Map([['n2>n3', usedMs]]) } })
-  expect(linesAfter(50)[1]).toMatch(/^# Not saved: cut n2 -> n3/)
-  expect(linesAfter(150)).toEqual(['put a 1', 'cut n2 -> n3', 'wait 1s', 'expect not healthy'])
+  expect(linesAfter(50)[3]).toMatch(/^# Not saved: cut n2 -> n3/)
+  expect(linesAfter(150).slice(3)).toEqual(['cut $follower1 -> $follower2', 'wait 1s', 'expect not healthy'])
 })

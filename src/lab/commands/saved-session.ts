@@ -25,8 +25,7 @@ export interface SavableSession extends Pick<LabPort, 'setup'> {
   readonly speed: number
   readonly seen: SeenCluster
   readonly shown: VerdictScene
-  /** The text of each fault that has ended without an effect. */
-  readonly idleFaults: readonly string[]
+  readonly idleFaults: SessionEnd['idleFaults']
   /** The session's own record, which may be ahead of this moment. */
   readonly traffic: SeenTraffic
 }
@@ -45,7 +44,7 @@ export function savableSession({ run, session, setup }: LabPort, nowNs = run.clo
     seen: seenClusterOf(run, session),
     traffic,
     shown: run.sceneTracker.scene,
-    idleFaults: run.faultWatch.unexercised.map(({ text }) => text),
+    idleFaults: run.faultWatch.unexercised.map(({ text, sinceNs }) => ({ text, sinceMs: sinceNs / 1e6 })),
   }
 }
 

@@ -127,8 +127,9 @@ export function resolveProcesses(scope: CommandScope, set: SetExpr): Promise<Res
 }
 
 async function resolveMembers(scope: CommandScope, set: SetExpr, isZoneMember: (id: EndpointId) => boolean): Promise<ResolvedSet> {
-  await refreshForSets(scope, [set])
-  const selected = await readSelections(scope, [set])
+  const sets = set.except === undefined ? [set] : [set, set.except]
+  await refreshForSets(scope, sets)
+  const selected = await readSelections(scope, sets)
   const resolved = resolveSet(set, { ...setContextOf(scope), selected, zones: zoneMembers(scope.run, isZoneMember) })
   if (!resolved.ok) throw new Refusal(resolved.why)
   return resolved

@@ -175,7 +175,8 @@ function watchForSuccess({ run, session, line }: CommandScope, text: string): vo
   const { starts } = run.load
   const unlisten = run.history.recorder.listen(({ type, served, client = '' }) => {
     if (run.load.starts !== starts) return unlisten()
-    if ((type !== 'ok' && served !== true) || !isClient(client) || isUserClient(client)) return
+    if (type === 'invoke' || !isClient(client) || isUserClient(client)) return
+    if (type !== 'ok' && served !== true) return progress.ended({ status: type === 'fail' ? 'fail' : 'unknown' })
     progress.ended(ok())
     unlisten()
   })

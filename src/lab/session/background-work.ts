@@ -42,6 +42,13 @@ interface TaskState extends BackgroundTask {
 export class BackgroundWork {
   /** The tasks that have not succeeded yet, and those that repeat. */
   readonly #tasks = new Set<TaskState>()
+  #newestLoad: TaskState | null = null
+
+  /** Whether requests of the newest load have ended, none has succeeded, and the lab has not said that it expects this. */
+  get hasFailedLoad(): boolean {
+    const load = this.#newestLoad
+    return load !== null && typeof load.latest !== 'string' && !load.hasSucceeded && !load.isFailureExpected
+  }
 
   /** Whether `after` or `every` may still send a request. */
   get hasScheduledOperations(): boolean {
@@ -66,6 +73,7 @@ export class BackgroundWork {
       isFailureExpected: false,
     }
     this.#tasks.add(state)
+    if (task.kind === 'load') this.#newestLoad = state
     return {
       attempted() {
         state.attempts += 1
@@ -102,6 +110,7 @@ export class BackgroundWork {
 
   clear(): void {
     this.#tasks.clear()
+    this.#newestLoad = null
   }
 
   /** Returns a warning for each task that has not succeeded, and forgets all tasks. */

@@ -27,6 +27,7 @@ export function seenClusterOf(run: Run, session: Session): SeenCluster {
     hasFaults: hasNewFault || hasProcessFault || run.plan.describe().length > 0,
     hasScheduledChange: run.chaos !== null || run.changes.scheduled.length > 0,
     hasLoad: run.load.running,
+    hasFailedLoad: session.background.hasFailedLoad,
     impairedLinks: scene.impairedLinks,
   }
 }

@@ -1,6 +1,6 @@
 /** Syntax and help of `let`, `expect`, `always`, `mark`, `period` and `set`. */
 
-import type { AssertionCommand, CommandBody } from '../command-ast.ts'
+import type { AssertionCommand, CommandBody, SetExpr, SetItem } from '../command-ast.ts'
 import { modesOf, otherModeHint } from '../parse-context.ts'
 import type { ArgumentCursor } from '../parser/argument-cursor.ts'
 import { parseExpectation, parseFactAlone } from '../parser/expectation-parser.ts'
@@ -15,10 +15,14 @@ export const assertionCommands: readonly CommandDefinition[] = inGroup('say', [
   {
     name: 'let',
     effect: 'bookkeeping',
-    usage: ['let NAME = SET or FACT'],
+    usage: ['let NAME = SET or FACT', 'let NAME = SET except SET'],
     help: 'saves a set of nodes or a current value as $NAME',
-    terms: { SET: 'a selection of nodes (see "help sets")', FACT: 'a subject from the list in "help expect"' },
-    examples: ['let old = leader', 'let c = failed'],
+    terms: {
+      SET: 'a selection of nodes (see "help sets")',
+      FACT: 'a subject from the list in "help expect"',
+      except: 'leaves out these nodes, also from a choice such as "random"',
+    },
+    examples: ['let old = leader', 'let c = failed', 'let other = random except n1'],
     args: [{ kind: 'binding' }],
     reads: 'raw',
     parse: parseLet,
@@ -115,11 +119,21 @@ function parseLetValue(
     /^\s*\(/.test(source.slice(end, inner.end)) && cursor.context.mode.subjects.some(({ name, args }) => name === text && args === 'node')
   const isSet = !called && isSetWord(text, cursor.context)
   if (!isSet) return { kind: 'fact', fact: parseFactAlone(source, expression, cursor.context) }
-  const start = expression.column - 1
-  const rules = { context: cursor.context, clients: false, rest: false }
-  const items = []
-  while (expression.peek().kind !== 'end') items.push(...parseBracketSet(source, expression, rules).items)
-  return { kind: 'set', set: { items, text: source.slice(start, inner.end).trim(), column: start + 1 } }
+  const set = parseLetSet(cursor, expression, inner)
+  if (expression.peek().kind === 'end') return { kind: 'set', set }
+  expression.next()
+  return { kind: 'set', set: { ...set, except: parseLetSet(cursor, expression, inner) } }
+}
+
+/** Parses a set that ends at `except`, or at the end of the command. */
+function parseLetSet({ line: { source }, context }: ArgumentCursor, expression: ExpressionLexer, inner: NestedParser): SetExpr {
+  const { column } = expression
+  const rules = { context, clients: false, rest: false, after: ['except'] }
+  const items: SetItem[] = []
+  do items.push(...parseBracketSet(source, expression, rules).items)
+  while (expression.peek().kind !== 'end' && expression.peek().text !== 'except')
+  const end = expression.peek().kind === 'end' ? inner.end : expression.column - 1
+  return { items, text: source.slice(column - 1, end).trim(), column }
 }
 
 function parseSetCommand(cursor: ArgumentCursor): CommandBody {

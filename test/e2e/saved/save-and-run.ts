@@ -33,7 +33,7 @@ export function play(plan: SessionPlan): Promise<{ readonly lines: readonly stri
     while (run.lab.scene.observed?.state !== 'healthy') await run.tick()
     const lines: string[] = []
     for (const [index, move] of plan.moves.entries()) {
-      const line = lineOf(plan, move, index, run.lab.scene)
+      const line = lineOf(plan, move, index, run.lab.scene, lines)
       lines.push(line)
       await give(run, line, !move.isImpatient)
       await pause(run, move.pauseMs)

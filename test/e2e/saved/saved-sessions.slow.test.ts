@@ -9,8 +9,6 @@ import { download, play, type Rerun, rerun, type SavedSession } from './save-and
 import { type Place, sessionPlans } from './sessions.ts'
 
 const MODES = Object.keys(PROFILES) as ModeName[]
-/** A saved lab is a new run, in which a race can end otherwise. So a large sample may have a few failures. */
-const MIN_SHARE = 0.85
 
 async function failuresOf(modes: readonly ModeName[], place: Place, numRuns: number, seed: number): Promise<Rerun[]> {
   const failures: Rerun[] = []
@@ -54,7 +52,5 @@ it('a session from a pipe passes with other leaders', { timeout: 120_000 }, asyn
 })
 
 it.for(['page', 'prompt'] as const)('sessions of every mode pass, from the %s', { tags: 'deep', timeout: 1_800_000 }, async (place) => {
-  const numRuns = 5
-  const failures = await failuresOf(MODES, place, numRuns, Number(process.env.SPLITBRAIN_SEED || 1))
-  expect(1 - failures.length / (MODES.length * numRuns), described(failures)).toBeGreaterThanOrEqual(MIN_SHARE)
+  expect(described(await failuresOf(MODES, place, 5, Number(process.env.SPLITBRAIN_SEED || 1)))).toBe('')
 })

@@ -7,7 +7,20 @@ import { isAskedByNode, type ModeName, profileOf } from '../generated/mode-profi
 /** `page` runs at the page's default speed, and `prompt` at speed 1. */
 export type Place = 'page' | 'prompt'
 
-const MOVES = { write: 5, read: 5, kill: 3, sleep: 1, isolate: 2, partition: 2, cut: 1, delay: 1, helper: 1, repair: 5 } as const
+const MOVES = {
+  write: 5,
+  read: 5,
+  kill: 3,
+  sleep: 1,
+  isolate: 2,
+  partition: 2,
+  cut: 1,
+  delay: 1,
+  helper: 1,
+  load: 1,
+  check: 1,
+  repair: 5,
+} as const
 
 export interface Move {
   readonly kind: keyof typeof MOVES
@@ -57,7 +70,7 @@ export function sessionPlans(mode: ModeName, place: Place): fc.Arbitrary<Session
 }
 
 /** Returns the line for the move number `index`. Like a click in the picture, it names nodes by their ids. */
-export function lineOf({ mode, settings }: SessionPlan, move: Move, index: number, scene: Scene): string {
+export function lineOf({ mode, settings }: SessionPlan, move: Move, index: number, scene: Scene, earlier: readonly string[]): string {
   const { kind, draw, aimsAtLeader, isVia } = move
   const { read, write, helpers } = profileOf(mode)
   const ids = nodeIds(Number(settings.nodes))
@@ -73,6 +86,8 @@ export function lineOf({ mode, settings }: SessionPlan, move: Move, index: numbe
   const side = others.length > 2 && draw % 2 === 0 ? [node, other] : [node]
   if (kind === 'write') return storesKeys ? `put ${key} v${index}${via}` : write(index)
   if (kind === 'read') return storesKeys ? `get ${key}${via}` : read(index)
+  if (kind === 'check') return 'check'
+  if (kind === 'load') return earlier.filter((line) => line.startsWith('load')).length % 2 === 0 ? 'load start rate=10/s' : 'load stop'
   if (kind === 'helper') return `kill ${pick(helpers.filter((id) => inState('live').includes(id))) ?? node}`
   if (kind === 'cut') return `cut ${node} | ${other}`
   if (kind === 'delay') return `link ${node} | ${other} delay=100ms`

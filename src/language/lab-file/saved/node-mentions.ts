@@ -33,7 +33,7 @@ export function idsOf({ items }: SetExpr): readonly EndpointId[] {
 
 function setsIn(part: unknown): readonly SetExpr[] {
   if (typeof part !== 'object' || part === null) return []
-  if ('items' in part && 'column' in part && 'text' in part) return [part as SetExpr]
+  if ('items' in part && 'column' in part && 'text' in part) return [part as SetExpr, ...setsIn((part as SetExpr).except)]
   return Object.values(part).flatMap(setsIn)
 }
 

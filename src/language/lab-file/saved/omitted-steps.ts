@@ -57,16 +57,25 @@ function isIdleFault(steps: readonly SavedStep[], at: number, end: SessionEnd, o
   const [after = []] = laterLinks
   const added = after.filter((link) => !earlier.has(linkName(link)))
   const hasRepaired = after.length - added.length < earlier.size
-  const given = steps.filter((each) => each.command.text === command.text)
-  const hasEndedIdle = end.idleFaults.filter((text) => text === command.text).length === given.length
+  const hasEndedIdle = end.idleFaults.some((fault) => stepOf(fault, steps) === step)
   const mayBeIdle = impairsLinks(command) && !hasRepaired && !later.some((each) => isUnreported(each, end.traffic))
   // A cut of links that are cut already adds none.
   const struck = command.name === 'cut' ? (namedLinks(command.link)?.map((link) => ({ ...link, cut: true })) ?? added) : added
   const stayDead = step.entry.seen.dead.filter((id) => laterStates.every(({ dead }) => dead.includes(id)))
-  const isIdle = hasEndedIdle || isCoveredByCut(command, laterLinks) || (mayBeIdle && areIdle(struck, entry.startMs, end.traffic, stayDead))
+  // A client sends nothing to a node from which it is cut off, so its requests leave no traffic.
+  const hasRequests = laterStates.some(({ hasLoad }) => hasLoad) || later.some((each) => isClientCommand(innermostCommand(each.command)))
+  const stopsRequests = hasRequests && struck.some(({ from, to, cut }) => cut && (isClient(from) || isClient(to)))
+  const meetsNothing = mayBeIdle && !stopsRequests && areIdle(struck, entry.startMs, end.traffic, stayDead)
+  const isIdle = hasEndedIdle || isCoveredByCut(command, laterLinks) || meetsNothing
   if (isIdle) for (const link of added) omittedLinks.add(linkName(link))
   else if (impairsLinks(command)) omittedLinks.clear()
   return isIdle
+}
+
+/** The lab's text of a fault has ids in place of roles, so it decides only between steps of the same moment. */
+function stepOf({ text, sinceMs }: SessionEnd['idleFaults'][number], steps: readonly SavedStep[]): SavedStep | undefined {
+  const running = steps.filter(({ entry, command }) => command.effect === 'fault' && entry.startMs <= sinceMs && sinceMs <= entry.endMs)
+  return running.length === 1 ? running[0] : running.find(({ command }) => command.text === text)
 }
 
 function impairsLinks({ name }: ParsedCommand): boolean {
@@ -94,9 +103,7 @@ function namedLinks({ from: near, to: far, oneWay }: LinkExpr): readonly Link[] 
 }
 
 function areIdle(links: Links, startMs: number, { reportedMs, usedMs }: SeenTraffic, dead: readonly string[]): boolean {
-  // A client sends nothing to a node from which it is cut off.
-  const cutsClient = links.some(({ from, to, cut }) => cut && (isClient(from) || isClient(to)))
-  if (links.length === 0 || cutsClient || !Number.isFinite(reportedMs)) return false
+  if (links.length === 0 || !Number.isFinite(reportedMs)) return false
   const sinceMs = Math.min(startMs, reportedMs)
   return links.every((link) => dead.includes(link.from) || (usedMs.get(linkName(link)) ?? Number.NEGATIVE_INFINITY) < sinceMs)
 }

@@ -5,7 +5,6 @@
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { LeaderLabels } from '../../../protocol/mode.ts'
 import type { ParsedCommand } from '../../command-ast.ts'
-import { hasEffect } from '../../command-effect.ts'
 import { idsOf, type Mention, mentionsOf, type Span, spanOf } from './node-mentions.ts'
 import type { SavedStep, SeenCluster } from './session-types.ts'
 
@@ -14,6 +13,8 @@ interface NodeName {
   /** A role such as `follower`, or the id. */
   readonly word: string
   readonly isRole: boolean
+  /** The words for the nodes that the role must not select, since the session told them apart from this one. */
+  readonly except?: readonly string[]
   /** The step that first names the node. A variable is defined before it. */
   readonly step: number
   variable: string | null
@@ -33,63 +34,55 @@ export interface NamedSession {
   readonly steps: readonly NamedStep[]
   /** By step, or by the number of steps for the end: the variable of the leader that a fault deposed during the pause before it. */
   readonly deposed: ReadonlyMap<number, string>
-  /** The commands in which a new run may choose a follower that another fault has struck. */
-  readonly ambiguous: readonly string[]
 }
 
 export function nameByRoles(steps: readonly SavedStep[], end: SeenCluster | undefined, labels: LeaderLabels | undefined): NamedSession {
-  if (labels === undefined)
-    return { steps: steps.map(({ command }) => ({ definitions: [], text: command.text })), deposed: new Map(), ambiguous: [] }
-  const byRoles = new RoleNaming(steps, labels, false)
-  const named = byRoles.name(end)
-  // The seed decides the first election, so ids are better than a role that may select the wrong node.
-  return byRoles.isAmbiguousUnderFirstLeader ? new RoleNaming(steps, labels, true).name(end) : named
+  if (labels === undefined) return { steps: steps.map(({ command }) => ({ definitions: [], text: command.text })), deposed: new Map() }
+  return new RoleNaming(steps, labels).name(end)
 }
 
 class RoleNaming {
-  isAmbiguousUnderFirstLeader = false
   readonly #steps: readonly SavedStep[]
   readonly #labels: LeaderLabels
-  readonly #keepsFirstFollowers: boolean
   /** The nodes that the faults in force have named. */
   readonly #struck = new Map<EndpointId, NodeName>()
   readonly #variables: NodeName[] = []
   readonly #takenNames: Set<string>
   readonly #deposed = new Map<number, string>()
-  readonly #ambiguous = new Set<string>()
-  /** The leaders that were seen so far, in order. */
-  readonly #leaders: EndpointId[] = []
+  #latestLeader: EndpointId | null = null
   /** The latest leader, if a fault was injected while it led. */
   #leaderAtFault: NodeName | null = null
 
-  constructor(steps: readonly SavedStep[], labels: LeaderLabels, keepsFirstFollowers: boolean) {
+  constructor(steps: readonly SavedStep[], labels: LeaderLabels) {
     this.#steps = steps
     this.#labels = labels
-    this.#keepsFirstFollowers = keepsFirstFollowers
     this.#takenNames = new Set(steps.flatMap(({ command }) => (command.name === 'let' ? [command.variable] : [])))
   }
 
   name(end: SeenCluster | undefined): NamedSession {
-    const replacements = this.#steps.map(({ entry: { seen }, command }, step) => {
+    const states = withLeadersOfLab([...this.#steps.map(({ entry }) => entry.seen), end])
+    const replacements = this.#steps.map(({ command }, step) => {
+      const seen = states[step]
       if (seen === undefined) return []
       this.#observe(seen, step)
-      return this.#nameNodes(command, step, seen, this.#steps[step + 1]?.entry.seen ?? end)
+      return this.#nameNodes(command, step, seen, states[step + 1] ?? end)
     })
-    if (end !== undefined) this.#observe(end, this.#steps.length)
+    const last = states.at(-1)
+    if (last !== undefined) this.#observe(last, this.#steps.length)
     const steps = this.#steps.map(({ command }, step) => ({
-      definitions: this.#variables.filter((name) => name.step === step).map(({ variable, word }) => `let ${variable} = ${word}`),
+      definitions: this.#variables.filter((name) => name.step === step).map(definitionOf),
       text: replaced(command.text, replacements[step] ?? []),
     }))
-    return { steps, deposed: this.#deposed, ambiguous: [...this.#ambiguous] }
+    return { steps, deposed: this.#deposed }
   }
 
   #observe({ leader, unreachable, hasFaults, hasScheduledChange }: SeenCluster, step: number): void {
     if (!hasFaults && !hasScheduledChange) this.#struck.clear()
-    const earlier = this.#leaders.at(-1)
+    const earlier = this.#latestLeader
     if (leader === null || leader === earlier) return
-    if (earlier !== undefined && this.#leaderAtFault !== null && unreachable.includes(earlier))
+    if (earlier !== null && this.#leaderAtFault !== null && unreachable.includes(earlier))
       this.#deposed.set(step, this.#variableOf(this.#leaderAtFault))
-    this.#leaders.push(leader)
+    this.#latestLeader = leader
     this.#leaderAtFault = null
   }
 
@@ -104,14 +97,12 @@ class RoleNaming {
       const id = nodeOf(mention, seen, isFault && all.length === 1 ? next : undefined)
       if (id === null) return []
       const isLeader = id === seen.leader && (!this.#struck.has(id) || this.#struck.get(id) !== this.#leaderAtFault)
-      // A role that the user typed means the role, even if its node has a variable.
-      const known = isLeader || mention.item.kind !== 'node' ? undefined : this.#struck.get(id)
-      const name = names.get(id) ?? known ?? (id === seen.leader ? leader : this.#nameOfOther(id, mention, step, seen))
-      if (name.isRole && (name.step < step || names.has(id) || !mention.takesRole)) this.#variableOf(name)
+      const known = isLeader || mention.item.kind === 'lead' ? undefined : this.#struck.get(id)
+      const name = names.get(id) ?? known ?? (id === seen.leader ? leader : this.#nameOfOther(id, step, seen, names))
+      if (name.isRole && (name.step < step || names.has(id) || !mention.takesRole || name.except?.length)) this.#variableOf(name)
       names.set(id, name)
       return [{ ...mention, name }]
     })
-    this.#noteAmbiguity(command, step, seen, names)
     if (isFault) {
       for (const [id, name] of names) this.#struck.set(id, name)
       if (seen.leader !== null) this.#leaderAtFault ??= names.get(seen.leader) ?? leader
@@ -120,28 +111,28 @@ class RoleNaming {
     return rest === null ? replacements : [...replacements, { ...rest, name: 'rest' }]
   }
 
-  #nameOfOther(id: EndpointId, { item }: Mention, step: number, { leader, live, dead }: SeenCluster): NodeName {
-    const role = (word: string): NodeName => ({ word, isRole: true, step, variable: null })
-    if (item.kind === 'follow') return role(this.#labels.follow)
-    const keepsId = this.#leaders.length === 0 || (this.#keepsFirstFollowers && this.#leaders.length === 1)
+  /** `names` has the nodes that the same command has named so far. */
+  #nameOfOther(id: EndpointId, step: number, { leader, live, dead }: SeenCluster, names: ReadonlyMap<EndpointId, NodeName>): NodeName {
+    const role = (word: string, candidates: readonly EndpointId[]): NodeName => {
+      const others = [...new Map([...this.#struck, ...names])].filter(([other]) => candidates.includes(other))
+      const except = others.map(([, name]) => (name.isRole ? `$${this.#variableOf(name)}` : name.word))
+      return { word, isRole: true, except, step, variable: null }
+    }
+    if (this.#latestLeader === null) return { word: id, isRole: false, step, variable: null }
     // The role of a follower would wait for a leader.
-    if (!keepsId && live.includes(id)) return role(leader === null ? 'random' : this.#labels.follow)
-    if (!keepsId && dead.length === 1 && dead[0] === id) return role('dead')
-    return { word: id, isRole: false, step, variable: null }
-  }
-
-  /** A role selects among all live nodes that do not lead, also among those that a partition or another fault sets apart. */
-  #noteAmbiguity(command: ParsedCommand, step: number, { leader, live }: SeenCluster, names: ReadonlyMap<EndpointId, NodeName>): void {
-    const chosen = [...names].filter(([id, name]) => id !== leader && live.includes(id) && name.isRole && name.step === step)
-    const hasStruckFollower = [...this.#struck.keys()].some((id) => id !== leader && live.includes(id))
-    if (chosen.length === 0 || hasEffect(command, 'look') || (chosen.length === 1 && !hasStruckFollower)) return
-    this.#ambiguous.add(command.text)
-    this.isAmbiguousUnderFirstLeader ||= this.#leaders.length === 1
+    if (live.includes(id) && leader === null) return role('random', live)
+    // In a new run, a struck node that now leads may be a follower.
+    if (live.includes(id))
+      return role(
+        this.#labels.follow,
+        live.filter((other) => other !== leader || this.#struck.has(other)),
+      )
+    return dead.length === 1 && dead[0] === id ? role('dead', []) : { word: id, isRole: false, step, variable: null }
   }
 
   /** Returns the largest group of a partition that has only nodes without a name. `rest` stands for it. */
   #restOf(command: ParsedCommand, { leader }: SeenCluster): Span | null {
-    if (command.name !== 'partition' || command.shape.kind !== 'groups' || this.#leaders.length === 0) return null
+    if (command.name !== 'partition' || command.shape.kind !== 'groups' || this.#latestLeader === null) return null
     const { groups } = command.shape
     if (groups.some(({ items }) => items.some(({ kind }) => kind === 'rest' || kind === 'zone'))) return null
     const ofNodes = groups.filter((group) => idsOf(group).length === group.items.length)
@@ -159,6 +150,30 @@ class RoleNaming {
     this.#variables.push(name)
     return name.variable
   }
+}
+
+/**
+ * Corrects the leader of each state to the one that a lab can rely on. A lab begins after the first election, which a session may have
+ * overtaken. A deposed leader that has not yet stepped down is shown again when its successor fails, but only for a moment.
+ */
+function withLeadersOfLab(states: readonly (SeenCluster | undefined)[]): readonly (SeenCluster | undefined)[] {
+  const first = states.find((seen) => seen !== undefined && seen.leader !== null)?.leader ?? null
+  const deposed = new Set<EndpointId | null>()
+  let latest: SeenCluster | undefined
+  return states.map((seen) => {
+    if (seen === undefined) return seen
+    if (seen.leader === null) return latest === undefined ? { ...seen, leader: first } : seen
+    if (latest !== undefined && seen.leader !== latest.leader) {
+      if (deposed.has(seen.leader) && seen.electedMs === latest.electedMs) return { ...seen, leader: null }
+      deposed.add(latest.leader)
+    }
+    latest = seen
+    return seen
+  })
+}
+
+function definitionOf({ variable, word, except = [] }: NodeName): string {
+  return `let ${variable} = ${word}${except.length === 0 ? '' : ` except ${except.join(' ')}`}`
 }
 
 function strikes(command: ParsedCommand): boolean {

@@ -2,6 +2,7 @@
 import { NOTHING_LOST } from '../../../models/id-workload.ts'
 import type { Mode } from '../../../protocol/mode.ts'
 import { innermostCommand, isDataCommand } from '../../command-classification.ts'
+import { firstFailuresOfLoads, startsLoad } from './failed-loads.ts'
 import type { SavedStep, SessionEnd } from './session-types.ts'
 
 export interface SavedChecks {
@@ -13,7 +14,7 @@ export function savedChecksOf(steps: readonly SavedStep[], end: SessionEnd | und
   if (end === undefined) return { areOn: true, caveats: [] }
   // What caused one violation may also break a check that the user has not seen.
   if (end.violations.length > 0) return { areOn: false, caveats: [] }
-  if (checks.includes(NOTHING_LOST) && onlyReadsKeys(steps))
+  if (checks.includes(NOTHING_LOST) && onlyReadsKeys(steps, end))
     return { areOn: false, caveats: ['The lab has no final checks, since no write was acknowledged.'] }
   if (end.unjudgedChecks.length === 0) return { areOn: true, caveats: [] }
   const names = end.unjudgedChecks.join(' and ')
@@ -24,8 +25,9 @@ export function savedChecksOf(steps: readonly SavedStep[], end: SessionEnd | und
 }
 
 /** Whether keys were read, but no write was acknowledged that could be lost. */
-function onlyReadsKeys(steps: readonly SavedStep[]): boolean {
+function onlyReadsKeys(steps: readonly SavedStep[], end: SessionEnd): boolean {
   const served = steps.filter(({ entry }) => entry.printed?.answer.status === 'ok').map(({ command }) => innermostCommand(command))
   const ofKeys = served.filter((command) => isDataCommand(command) && command.name !== 'mode-data')
-  return ofKeys.length > 0 && !served.some(({ name }) => name === 'load') && ofKeys.every(({ effect }) => effect === 'read')
+  const hasServedLoad = served.filter(startsLoad).length > firstFailuresOfLoads(steps, end).size
+  return ofKeys.length > 0 && !hasServedLoad && ofKeys.every(({ effect }) => effect === 'read')
 }

@@ -3,6 +3,7 @@ import type { LeaderLabels } from '../../../protocol/mode.ts'
 import type { ParsedCommand } from '../../command-ast.ts'
 import { innermostCommand } from '../../command-classification.ts'
 import { givesVerdict, hasEffect } from '../../command-effect.ts'
+import { firstFailuresOfLoads } from './failed-loads.ts'
 import { type Omissions, omissionSentences, omissionsOf, waitedInStoppedTime } from './omitted-steps.ts'
 import { nameByRoles } from './role-naming.ts'
 import { expectedAnswersOf } from './saved-answers.ts'
@@ -21,6 +22,9 @@ const MIN_LAST_FAULT_MS = 1_000
 const SAMPLE_MS = 300
 /** For this long after a repair, a cluster that is not healthy may still become so. */
 const RECOVERY_MS = 5_000
+
+const SERVED_LOAD = 'acked > 0 within 30s'
+const FAILED_LOAD = '> expect unserved-ops > 0 within 30s'
 
 export function isPartOfExperiment({ name, effect }: ParsedCommand): boolean {
   return effect !== 'session' && name !== 'pending'
@@ -44,10 +48,12 @@ export function scriptOf(
     const deposed = named.deposed.get(step)
     return deposed === undefined ? null : `${labels?.lead} != $${deposed}`
   }
+  const loadFailures = firstFailuresOfLoads(steps, end)
   for (const [i, step] of steps.entries()) {
     const { entry, command } = step
     const { definitions, text } = named.steps[i] ?? { definitions: [], text: command.text }
     script.pauseUntil({ atMs: entry.startMs, speed: entry.speed ?? 1, seen: entry.seen }, failoverAt(i))
+    if (loadFailures.has(i)) script.add([FAILED_LOAD])
     script.add(definitions.map((definition) => `> ${definition}`))
     const next = steps[i + 1]?.entry
     const outlasts = (next !== undefined && next.startMs < entry.endMs) || waitedInStoppedTime(entry)
@@ -65,13 +71,15 @@ export function scriptOf(
     if (isBusy(end.seen) && (claim !== null || end.violations.length > 0)) script.pauseUntil({ ...end, atMs }, failoverAt(steps.length))
     // A check may read the keys, which it cannot do in stopped time.
     if (keepsSpeed && end.speed !== 1) script.add(['> speed 1'])
+    if (loadFailures.has(steps.length)) script.add([FAILED_LOAD])
+    // The earlier requests say nothing about the load.
+    if (claim === SERVED_LOAD) script.add(['> mark'])
     if (claim !== null) script.add([`> expect ${claim}`])
     script.add(end.violations.map((check) => `> expect not ${check}`))
   }
   const caveats = [
     ...omissionSentences(omissions),
     ...(keepsSpeed ? ['In a new run, a step may stop at a different event.'] : []),
-    ...(named.ambiguous.length > 0 ? [`A new run may choose another ${labels?.follow} for: ${named.ambiguous.join(', ')}.`] : []),
     ...(answers.open.length > 0 ? [`Timing decides the answer to: ${[...new Set(answers.open)].join(', ')}.`] : []),
   ]
   return { lines: script.lines, lengthMs: script.lengthMs, caveats }
@@ -137,7 +145,7 @@ function closingClaimOf(steps: readonly SavedStep[], omissions: Omissions, end: 
   // A lab file that saves itself has chosen its own end.
   if (last?.entry.seen === undefined || seen.hasScheduledChange) return null
   if (givesVerdict(last.command) && !seen.hasLoad) return null
-  if (!seen.hasFaults) return seen.hasLoad ? 'ended-ops > 0' : 'healthy within 30s'
+  if (!seen.hasFaults) return seen.hasLoad && !seen.hasFailedLoad ? SERVED_LOAD : 'healthy within 30s'
   const repair = steps.findLast(({ command }) => command.effect === 'repair')
   const sinceRepairMs = end.atMs - (repair?.entry.endMs ?? Number.NEGATIVE_INFINITY)
   // The screen does not yet show whether the repair has left any failure.

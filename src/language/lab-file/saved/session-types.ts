@@ -38,6 +38,8 @@ export interface SeenCluster {
   /** Whether `after`, `every` or `chaos` has scheduled a change that is still to come. */
   readonly hasScheduledChange: boolean
   readonly hasLoad: boolean
+  /** Whether all requests of the newest load have failed so far, and no claim has said so. */
+  readonly hasFailedLoad: boolean
   readonly impairedLinks: readonly (Link & { readonly cut: boolean })[]
 }
 
@@ -63,8 +65,8 @@ export interface SessionEnd {
   readonly violations: readonly string[]
   /** The mode's final checks that may have nothing to judge, since none was seen to pass. */
   readonly unjudgedChecks: readonly string[]
-  /** The text of each fault that has ended without an effect. */
-  readonly idleFaults: readonly string[]
+  /** The faults that have ended without an effect. */
+  readonly idleFaults: readonly { readonly text: string; readonly sinceMs: number }[]
   readonly traffic: SeenTraffic
 }
 
