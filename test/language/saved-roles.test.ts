@@ -42,7 +42,16 @@ function saved(given: readonly Given[], end?: Partial<SessionEnd>): string[] {
     seen: { ...CALM, ...seen },
   }))
   const traffic = { reportedMs: Number.NEGATIVE_INFINITY, usedMs: new Map() }
-  const calmEnd = { atMs: given.length * 100, speed: 1, seen: CALM, violations: [], unjudgedChecks: [], idleFaults: [], traffic }
+  const calmEnd = {
+    atMs: given.length * 100,
+    speed: 1,
+    seen: CALM,
+    violations: [],
+    unjudgedChecks: [],
+    stateChecks: [],
+    idleFaults: [],
+    traffic,
+  }
   const session = { title: 'T', mode: 'raft', nodes: 5, seed: '1', settings: [], transcript, ...(end && { end: { ...calmEnd, ...end } }) }
   const result = saveLab(session, { modes: [raft] })
   if (!result.ok) throw new Error(result.why)
@@ -137,6 +146,13 @@ it('does not wait for the return of a deposed leader', () => {
 it('leaves out only that one of two equal faults which met nothing', () => {
   const lines = saved([['isolate n2'], ['heal'], ['isolate n2']], { idleFaults: [{ text: 'isolate n2', sinceMs: 0 }] })
   expect(lines.slice(0, 3)).toEqual([expect.stringMatching(/^# Not saved: isolate n2/), 'heal', 'isolate follower'])
+})
+
+it('heals in place of an idle partition that replaced another', () => {
+  const apart = (to: string) => ({ ...CALM, hasFaults: true, impairedLinks: [{ from: 'n2', to, cut: true }] })
+  const given: Given[] = [['partition n3 | n1 n2 n4 n5'], ['partition n4 | n1 n2 n3 n5', apart('n3')]]
+  const lines = saved(given, { seen: apart('n4'), traffic: { reportedMs: 150, usedMs: new Map([['n2>n3', 90]]) } })
+  expect(lines.slice(1, 5)).toEqual(['partition $follower1 | rest', expect.any(String), expect.stringMatching(/^# Not saved/), 'heal'])
 })
 
 it('does not claim the health of a cluster that still recovers', () => {

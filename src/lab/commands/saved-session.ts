@@ -71,7 +71,8 @@ function endOf(savable: SavableSession): SessionEnd {
   const passed = (shown.verdicts ?? []).filter(({ verdict }) => verdict === 'valid').map(({ check }) => check)
   // Only a mode's own check knows which requests it needs.
   const unjudgedChecks = ownChecksOf(mode).flatMap(({ name, reads }) => (reads === 'states' || passed.includes(name) ? [] : [name]))
-  return { atMs: nowNs / 1e6, speed, seen, violations: violationsOf(savable), unjudgedChecks, idleFaults, traffic }
+  const stateChecks = ownChecksOf(mode).flatMap(({ name, reads }) => (reads === 'states' ? [name] : []))
+  return { atMs: nowNs / 1e6, speed, seen, violations: violationsOf(savable), unjudgedChecks, stateChecks, idleFaults, traffic }
 }
 
 /** A check of the nodes' state, such as `converged`, is left out. Its verdict holds only for the moment of its command, which is saved. */

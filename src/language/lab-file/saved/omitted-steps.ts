@@ -16,28 +16,37 @@ import {
 
 type Links = SeenCluster['impairedLinks']
 
-/** The reason for each omitted step. */
-export type Omissions = ReadonlyMap<SavedStep, string>
+export interface Omission {
+  readonly reason: string
+  /** Whether the step is a partition that ended the previous one, so that `heal` takes its place. */
+  readonly heals?: boolean
+}
+
+export type Omissions = ReadonlyMap<SavedStep, Omission>
 
 export function omissionsOf(steps: readonly SavedStep[], end: SessionEnd | undefined): Omissions {
-  const omissions = new Map<SavedStep, string>()
+  const omissions = new Map<SavedStep, Omission>()
   /** The links that only the latest omitted faults have impaired. */
   const omittedLinks = new Set<string>()
   // Without the fault, `undo` would end another one.
   const lastUndo = steps.findLastIndex(({ command }) => command.name === 'undo')
   for (const [i, step] of steps.entries()) {
     const { entry, command } = step
-    if (innermostCommand(command).name === 'drop') omissions.set(step, 'message numbers differ from run to run')
-    else if (command.effect === 'wait' && waitedInStoppedTime(entry)) omissions.set(step, 'a script cannot wait while time is stopped')
-    else if (end !== undefined && i > lastUndo && isIdleFault(steps, i, end, omittedLinks))
-      omissions.set(step, 'the fault affected nothing')
+    if (innermostCommand(command).name === 'drop') omissions.set(step, { reason: 'message numbers differ from run to run' })
+    else if (command.effect === 'wait' && waitedInStoppedTime(entry))
+      omissions.set(step, { reason: 'a script cannot wait while time is stopped' })
+    else if (checksStateUnderLoad(step, end)) omissions.set(step, { reason: 'under load, timing decides whether the nodes are at rest' })
+    else if (end !== undefined && i > lastUndo) {
+      const idle = omissionOfIdleFault(steps, i, end, omittedLinks)
+      if (idle !== null) omissions.set(step, idle)
+    }
   }
   return omissions
 }
 
 export function omissionSentences(omissions: Omissions): readonly string[] {
   const told = [...omissions].filter(([{ entry }]) => entry.printed?.answer.status !== 'refused')
-  return [...Map.groupBy(told, ([, reason]) => reason)].map(
+  return [...Map.groupBy(told, ([, { reason }]) => reason)].map(
     ([reason, group]) => `Not saved: ${group.map(([{ command }]) => command.text).join(', ')} (${reason}).`,
   )
 }
@@ -46,10 +55,17 @@ export function waitedInStoppedTime({ speed, startMs, endMs, printed }: Transcri
   return speed === 0 && (endMs > startMs || printed === null || printed.answer.status === 'unknown')
 }
 
+/** A check that found a violation is the point of its session, and stays. */
+function checksStateUnderLoad({ entry: { seen, printed }, command }: SavedStep, end: SessionEnd | undefined): boolean {
+  const verdicts = printed?.answer.verdicts ?? []
+  if (command.name !== 'check' || seen?.hasLoad !== true || verdicts.some(({ verdict }) => verdict === 'invalid')) return false
+  return verdicts.some(({ name }) => end?.stateChecks.includes(name))
+}
+
 /** The lab judges a fault only when it ends. For one that is still in force, the traffic on its links decides. */
-function isIdleFault(steps: readonly SavedStep[], at: number, end: SessionEnd, omittedLinks: Set<string>): boolean {
+function omissionOfIdleFault(steps: readonly SavedStep[], at: number, end: SessionEnd, omittedLinks: Set<string>): Omission | null {
   const [step, ...later] = steps.slice(at)
-  if (step?.entry.seen === undefined || step.command.effect !== 'fault') return false
+  if (step?.entry.seen === undefined || step.command.effect !== 'fault') return null
   const { entry, command } = step
   const laterStates = [...later.flatMap(({ entry: { seen } }) => seen ?? []), end.seen]
   const laterLinks = laterStates.map(({ impairedLinks }) => impairedLinks)
@@ -58,18 +74,34 @@ function isIdleFault(steps: readonly SavedStep[], at: number, end: SessionEnd, o
   const added = after.filter((link) => !earlier.has(linkName(link)))
   const hasRepaired = after.length - added.length < earlier.size
   const hasEndedIdle = end.idleFaults.some((fault) => stepOf(fault, steps) === step)
-  const mayBeIdle = impairsLinks(command) && !hasRepaired && !later.some((each) => isUnreported(each, end.traffic))
   // A cut of links that are cut already adds none.
-  const struck = command.name === 'cut' ? (namedLinks(command.link)?.map((link) => ({ ...link, cut: true })) ?? added) : added
+  const struck = [...added, ...linksCutBy(command, after)]
+  const own = new Set(struck.map(linkName))
+  const heals = hasRepaired && command.name === 'partition' && after.every((link) => !link.cut || own.has(linkName(link)))
+  const mayBeIdle = impairsLinks(command) && (heals || !hasRepaired) && !later.some((each) => isUnreported(each, end.traffic))
   const stayDead = step.entry.seen.dead.filter((id) => laterStates.every(({ dead }) => dead.includes(id)))
   // A client sends nothing to a node from which it is cut off, so its requests leave no traffic.
   const hasRequests = laterStates.some(({ hasLoad }) => hasLoad) || later.some((each) => isClientCommand(innermostCommand(each.command)))
   const stopsRequests = hasRequests && struck.some(({ from, to, cut }) => cut && (isClient(from) || isClient(to)))
-  const meetsNothing = mayBeIdle && !stopsRequests && areIdle(struck, entry.startMs, end.traffic, stayDead)
+  const meetsNothing = mayBeIdle && !stopsRequests && areIdle(struck, entry, end.traffic, stayDead)
   const isIdle = hasEndedIdle || isCoveredByCut(command, laterLinks) || meetsNothing
   if (isIdle) for (const link of added) omittedLinks.add(linkName(link))
   else if (impairsLinks(command)) omittedLinks.clear()
-  return isIdle
+  return isIdle ? { reason: 'the fault affected nothing', heals } : null
+}
+
+/** Returns none unless the command names its nodes by their ids. `after` has the links that are impaired after it. */
+function linksCutBy(command: ParsedCommand, after: Links): Links {
+  if (command.name === 'cut') return namedLinks(command.link)?.map((link) => ({ ...link, cut: true })) ?? []
+  const isPartition = command.name === 'partition' && command.shape.kind === 'groups'
+  const sets = isPartition ? command.shape.groups : command.name === 'isolate' ? [command.nodes] : []
+  if (sets.length === 0 || sets.some((set) => idsOf(set).length < set.items.length)) return []
+  const sideOf = (id: string): number => sets.findIndex((set) => idsOf(set).includes(id))
+  const isOwn = ({ from, to }: Link): boolean => {
+    const [near, far] = [sideOf(from), sideOf(to)]
+    return isPartition ? near >= 0 && far >= 0 && near !== far : near >= 0 || far >= 0
+  }
+  return after.filter((link) => link.cut && isOwn(link))
 }
 
 /** The lab's text of a fault has ids in place of roles, so it decides only between steps of the same moment. */
@@ -102,8 +134,17 @@ function namedLinks({ from: near, to: far, oneWay }: LinkExpr): readonly Link[] 
   return oneWay ? forward : [...forward, ...forward.map(({ from, to }) => ({ from: to, to: from }))]
 }
 
-function areIdle(links: Links, startMs: number, { reportedMs, usedMs }: SeenTraffic, dead: readonly string[]): boolean {
-  if (links.length === 0 || !Number.isFinite(reportedMs)) return false
+function areIdle(
+  links: Links,
+  { startMs, speed = 1 }: TranscriptEntry,
+  { reportedMs, usedMs }: SeenTraffic,
+  dead: readonly string[],
+): boolean {
+  if (links.length === 0 || (speed === 1 && !Number.isFinite(reportedMs))) return false
   const sinceMs = Math.min(startMs, reportedMs)
-  return links.every((link) => dead.includes(link.from) || (usedMs.get(linkName(link)) ?? Number.NEGATIVE_INFINITY) < sinceMs)
+  const isIdle = (link: Link): boolean => {
+    const lastMs = usedMs.get(linkName(link))
+    return lastMs === undefined || lastMs < sinceMs
+  }
+  return links.every((link) => dead.includes(link.from) || isIdle(link))
 }

@@ -59,7 +59,7 @@ export function scriptOf(
     const outlasts = (next !== undefined && next.startMs < entry.endMs) || waitedInStoppedTime(entry)
     const isOverlapped = command.background || (outlasts && mayOverlap(command))
     const omission = omissions.get(step)
-    if (omission !== undefined) script.add([`> # Not saved: ${command.text} (${omission})`])
+    if (omission !== undefined) script.add([`> # Not saved: ${command.text} (${omission.reason})`, ...(omission.heals ? ['> heal'] : [])])
     else if (keepsSpeed || command.name !== 'speed')
       script.add([`> ${withMeasuredValues(text, command, measured)}${isOverlapped ? ' &' : ''}`, ...(answers.lines[i] ?? [])])
     script.noteStep(step, isOverlapped)

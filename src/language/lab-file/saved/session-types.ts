@@ -65,6 +65,8 @@ export interface SessionEnd {
   readonly violations: readonly string[]
   /** The mode's final checks that may have nothing to judge, since none was seen to pass. */
   readonly unjudgedChecks: readonly string[]
+  /** The mode's checks that read the nodes' state. */
+  readonly stateChecks: readonly string[]
   /** The faults that have ended without an effect. */
   readonly idleFaults: readonly { readonly text: string; readonly sinceMs: number }[]
   readonly traffic: SeenTraffic
