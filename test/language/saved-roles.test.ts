@@ -18,7 +18,7 @@ const CALM: SeenCluster = {
   hasFaults: false,
   hasScheduledChange: false,
   hasLoad: false,
-  hasFailedLoad: false,
+  loadOutcome: null,
   impairedLinks: [],
 }
 
@@ -119,10 +119,11 @@ it('accepts any answer to a request that raced with a fault, and to reads until 
 })
 
 it('says that a load fails, if it was never served', () => {
-  const failing = { ...cutOff('n1'), hasLoad: true, hasFailedLoad: true }
+  const failing = { ...cutOff('n1'), hasLoad: true, loadOutcome: 'failed' as const }
   const given: Given[] = [['load start'], ['put a v', failing]]
   expect(saved([...given, ['load stop', failing]])).toEqual(['load start', 'expect unserved-ops > 0 within 30s', 'put a v', 'load stop'])
-  expect(saved([...given, ['load stop']])).toEqual(['load start', 'put a v', 'load stop'])
+  expect(saved([...given, ['load stop', { loadOutcome: 'served' }]])).toEqual(['load start', 'put a v', 'load stop'])
+  expect(saved([['load start'], ['put a v', { ...failing, loadOutcome: 'pending' }]])[0]).toMatch(/^# Not saved: load start/)
 })
 
 it('takes the first leader for the leader of the time before it was seen', () => {

@@ -44,10 +44,12 @@ export class BackgroundWork {
   readonly #tasks = new Set<TaskState>()
   #newestLoad: TaskState | null = null
 
-  /** Whether requests of the newest load have ended, none has succeeded, and the lab has not said that it expects this. */
-  get hasFailedLoad(): boolean {
+  /** How the requests of the newest load have ended so far. Null without a load, or if the lab has said that it fails. */
+  get loadOutcome(): 'pending' | 'failed' | 'served' | null {
     const load = this.#newestLoad
-    return load !== null && typeof load.latest !== 'string' && !load.hasSucceeded && !load.isFailureExpected
+    if (load?.hasSucceeded === true) return 'served'
+    if (load === null || load.isFailureExpected) return null
+    return typeof load.latest === 'string' ? 'pending' : 'failed'
   }
 
   /** Whether `after` or `every` may still send a request. */

@@ -27,7 +27,7 @@ export function seenClusterOf(run: Run, session: Session): SeenCluster {
     hasFaults: hasNewFault || hasProcessFault || run.plan.describe().length > 0,
     hasScheduledChange: run.chaos !== null || run.changes.scheduled.length > 0,
     hasLoad: run.load.running,
-    hasFailedLoad: session.background.hasFailedLoad,
+    loadOutcome: session.background.loadOutcome,
     impairedLinks: scene.impairedLinks,
   }
 }

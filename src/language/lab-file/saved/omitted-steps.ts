@@ -4,6 +4,7 @@ import type { LinkExpr, ParsedCommand } from '../../command-ast.ts'
 import { innermostCommand, isClientCommand } from '../../command-classification.ts'
 import { commandsThatEnd } from '../../commands/command-table.ts'
 import { idsOf } from './node-mentions.ts'
+import { isUndecided, loadsOf } from './seen-loads.ts'
 import {
   type Link,
   linkName,
@@ -30,11 +31,13 @@ export function omissionsOf(steps: readonly SavedStep[], end: SessionEnd | undef
   const omittedLinks = new Set<string>()
   // Without the fault, `undo` would end another one.
   const lastUndo = steps.findLastIndex(({ command }) => command.name === 'undo')
+  const ofUndecidedLoads = loadsOf(steps, end).flatMap((load) => (isUndecided(load) ? load.steps : []))
   for (const [i, step] of steps.entries()) {
     const { entry, command } = step
     if (innermostCommand(command).name === 'drop') omissions.set(step, { reason: 'message numbers differ from run to run' })
     else if (command.effect === 'wait' && waitedInStoppedTime(entry))
       omissions.set(step, { reason: 'a script cannot wait while time is stopped' })
+    else if (ofUndecidedLoads.includes(step)) omissions.set(step, { reason: 'no request of the load had ended' })
     else if (checksStateUnderLoad(step, end)) omissions.set(step, { reason: 'under load, timing decides whether the nodes are at rest' })
     else if (end !== undefined && i > lastUndo) {
       const idle = omissionOfIdleFault(steps, i, end, omittedLinks)

@@ -2,7 +2,7 @@
 import { NOTHING_LOST } from '../../../models/id-workload.ts'
 import type { Mode } from '../../../protocol/mode.ts'
 import { innermostCommand, isDataCommand } from '../../command-classification.ts'
-import { firstFailuresOfLoads, startsLoad } from './failed-loads.ts'
+import { isUndecided, loadsOf } from './seen-loads.ts'
 import type { SavedStep, SessionEnd } from './session-types.ts'
 
 export interface SavedChecks {
@@ -28,6 +28,6 @@ export function savedChecksOf(steps: readonly SavedStep[], end: SessionEnd | und
 function onlyReadsKeys(steps: readonly SavedStep[], end: SessionEnd): boolean {
   const served = steps.filter(({ entry }) => entry.printed?.answer.status === 'ok').map(({ command }) => innermostCommand(command))
   const ofKeys = served.filter((command) => isDataCommand(command) && command.name !== 'mode-data')
-  const hasServedLoad = served.filter(startsLoad).length > firstFailuresOfLoads(steps, end).size
+  const hasServedLoad = loadsOf(steps, end).some((load) => load.firstFailure === null && !isUndecided(load))
   return ofKeys.length > 0 && !hasServedLoad && ofKeys.every(({ effect }) => effect === 'read')
 }

@@ -3,11 +3,11 @@ import type { LeaderLabels } from '../../../protocol/mode.ts'
 import type { ParsedCommand } from '../../command-ast.ts'
 import { innermostCommand } from '../../command-classification.ts'
 import { givesVerdict, hasEffect } from '../../command-effect.ts'
-import { firstFailuresOfLoads } from './failed-loads.ts'
 import { type Omissions, omissionSentences, omissionsOf, waitedInStoppedTime } from './omitted-steps.ts'
 import { nameByRoles } from './role-naming.ts'
 import { expectedAnswersOf } from './saved-answers.ts'
 import { pauseLines, type SavedLines } from './saved-pauses.ts'
+import { loadsOf } from './seen-loads.ts'
 import type { SavedStep, SeenCluster, SessionEnd, TranscriptEntry } from './session-types.ts'
 
 export interface SavedScript extends SavedLines {
@@ -48,7 +48,7 @@ export function scriptOf(
     const deposed = named.deposed.get(step)
     return deposed === undefined ? null : `${labels?.lead} != $${deposed}`
   }
-  const loadFailures = firstFailuresOfLoads(steps, end)
+  const loadFailures = new Set(loadsOf(steps, end).map(({ firstFailure }) => firstFailure))
   for (const [i, step] of steps.entries()) {
     const { entry, command } = step
     const { definitions, text } = named.steps[i] ?? { definitions: [], text: command.text }
@@ -145,7 +145,7 @@ function closingClaimOf(steps: readonly SavedStep[], omissions: Omissions, end: 
   // A lab file that saves itself has chosen its own end.
   if (last?.entry.seen === undefined || seen.hasScheduledChange) return null
   if (givesVerdict(last.command) && !seen.hasLoad) return null
-  if (!seen.hasFaults) return seen.hasLoad && !seen.hasFailedLoad ? SERVED_LOAD : 'healthy within 30s'
+  if (!seen.hasFaults) return seen.hasLoad && seen.loadOutcome !== 'failed' ? SERVED_LOAD : 'healthy within 30s'
   const repair = steps.findLast(({ command }) => command.effect === 'repair')
   const sinceRepairMs = end.atMs - (repair?.entry.endMs ?? Number.NEGATIVE_INFINITY)
   // The screen does not yet show whether the repair has left any failure.

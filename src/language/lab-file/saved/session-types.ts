@@ -38,8 +38,8 @@ export interface SeenCluster {
   /** Whether `after`, `every` or `chaos` has scheduled a change that is still to come. */
   readonly hasScheduledChange: boolean
   readonly hasLoad: boolean
-  /** Whether all requests of the newest load have failed so far, and no claim has said so. */
-  readonly hasFailedLoad: boolean
+  /** Of the newest load: `pending` until a request ends, `served` once one succeeds. Null if a claim has said that it fails. */
+  readonly loadOutcome: 'pending' | 'failed' | 'served' | null
   readonly impairedLinks: readonly (Link & { readonly cut: boolean })[]
 }
 
