@@ -1,10 +1,7 @@
 /** One session of the page: it replays a recording, and then runs the lab at the pace of real time. */
 
-import { parseGameLine } from '../../course/challenges/game-lines.ts'
 import { labContext } from '../../lab/context/lab-file-context.ts'
 import { commandNameOfLine, isBookkeeping } from '../../language/command-classification.ts'
-import { parseLine } from '../../language/parser/command-parser.ts'
-import { describeProblemWithoutColumn } from '../../language/parser/parse-errors.ts'
 import { isQuitCommand } from '../../tui/prompt/input-conventions.ts'
 import { isUsageError } from '../../tui/session/lab-interface.ts'
 import { messageOf } from '../../util/error-message.ts'
@@ -15,7 +12,6 @@ import type { FromWorker, SessionRequest, ToWorker } from '../messages.ts'
 import { placeInChangedLesson } from '../run/catch-up.ts'
 import { linkOf } from '../run/link.ts'
 import type { NextInput } from '../run/next-input.ts'
-import { whyNotCommand } from '../run/page-rules.ts'
 import type { RecordedRun } from '../run/recorded-run.ts'
 import { type CatchUp, LIMITS, newRecording, type Recording, Refused, TICK_MS } from '../run/recording.ts'
 import { type ReplayListener, replay } from '../run/replay.ts'
@@ -29,6 +25,7 @@ import type { OpenedRun } from './open-run.ts'
 import { Pacer } from './pacer.ts'
 import { PageScreen } from './page-screen.ts'
 import { PageTerminal } from './page-terminal.ts'
+import { judgePastLines, type Mistake, type PastMoment } from './past-lines.ts'
 import type { Playhead, Still } from './playhead.ts'
 import type { Frame } from './timeline.ts'
 
@@ -41,11 +38,8 @@ const MAX_LAG_MS = 250
 const REPORT_REPLAY_MS = 100
 const MEASURE_FILES_MS = 1_000
 const NO_QUIT = 'the page does not quit. Close its tab, or use "Start again"'
-
-interface Mistake {
-  readonly why: string
-  readonly correction?: string | undefined
-}
+const BACK_TO_NOW = 'that command describes the present, so the page has gone back to now. Nothing was discarded'
+const NO_LOOK = 'this run has stopped, so it cannot answer that command. Nothing was discarded'
 
 export class Session {
   readonly #run: RecordedRun
@@ -266,16 +260,28 @@ export class Session {
     return this.#run.recording(this.#build, atMs, hash)
   }
 
-  /** An input in the past starts a new session, which replays up to that moment. */
+  /** Returns true if the input must not go to the run now. */
   #divert(next: NextInput): boolean {
-    const [first] = 'lines' in next ? next.lines : []
-    if (first !== undefined && commandNameOfLine(first) === 'play') return false
-    const quits = 'lines' in next && next.lines.some(isQuitCommand)
-    const mistake = quits ? { why: NO_QUIT } : first !== undefined && this.#playhead.isInPast ? this.#mistakeIn(first) : null
-    if (mistake !== null) this.#decline(mistake)
-    else if (this.#playhead.isInPast) this.#continueFromPast(next)
+    const lines = 'lines' in next ? next.lines : []
+    if (commandNameOfLine(lines[0] ?? '') === 'play') return false
+    if (lines.some(isQuitCommand)) this.#decline({ why: NO_QUIT })
+    else if (this.#playhead.isInPast) return this.#divertFromPast(next)
     else if (this.#state === 'stopped') this.#post({ type: 'declined', why: 'this run has stopped. Move back in time, or start again' })
     else return this.#pacer.motion !== 'flowing' && this.#deferInLesson(next)
+    return true
+  }
+
+  /** An input that acts starts a new session, which replays up to the shown moment. One that only looks is given to the present. */
+  #divertFromPast(next: NextInput): boolean {
+    const judged = 'lines' in next ? judgePastLines(next.lines, this.#pastMoment) : ({ kind: 'acts' } as const)
+    if (judged.kind === 'acts') this.#continueFromPast(next)
+    else if (judged.kind === 'mistake') this.#decline(judged)
+    else if (this.#state === 'stopped') this.#decline({ why: NO_LOOK })
+    else {
+      this.#moveSlider(() => this.#playhead.seek(Number.POSITIVE_INFINITY))
+      if (judged.isOfCluster) this.#post({ type: 'declined', why: BACK_TO_NOW })
+      return this.#divert(next)
+    }
     return true
   }
 
@@ -299,13 +305,16 @@ export class Session {
     this.#end({ type: 'reopen', request: { recording: this.#recordingUpTo(frame), next } })
   }
 
-  /** A mistyped line must not discard the rest of the run. A lesson takes single letters, and variables depend on the run. */
-  #mistakeIn(line: string): Mistake | null {
-    if (line.length === 1 || line.includes('$') || (this.#run.game !== undefined && parseGameLine(line) !== null)) return null
-    const parsed = parseLine(line, { ...labContext, mode: this.#playhead.frame.session.mode })
-    if (!parsed.ok) return { why: describeProblemWithoutColumn(parsed.error), correction: parsed.error.correction }
-    const why = whyNotCommand(parsed.command)
-    return why === null ? null : { why }
+  get #pastMoment(): PastMoment {
+    const { frame, present } = this.#playhead
+    const phase = frame.lesson?.phase.kind
+    // Only a `reset` forgets variables. Without one, the present has all those of the past.
+    const variables = present.isAfterReset ? {} : { variables: [...this.#run.lab.session.variables.keys()] }
+    return {
+      language: { ...labContext, ...variables, mode: frame.session.mode, nodes: frame.scene.nodes.map(({ id }) => id) },
+      takesLetter: phase === 'changed' || phase === 'failed',
+      game: frame.lesson?.game,
+    }
   }
 
   get #still(): Still | undefined {
