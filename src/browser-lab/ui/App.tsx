@@ -4,6 +4,7 @@ import './hidden-parts.css'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { GuideBar } from './guide/GuideBar.tsx'
+import type { StoryPlayer } from './guide/story-player.ts'
 import { useStory } from './guide/use-story.ts'
 import { Header } from './header/Header.tsx'
 import { CommandLine } from './lesson/CommandLine.tsx'
@@ -20,7 +21,7 @@ import { TerminalBox } from './terminal/TerminalBox.tsx'
 import { TimeBar } from './time/TimeBar.tsx'
 import { useClient, useLab } from './use-lab.ts'
 
-export function App(): JSX.Element {
+export function App({ storyPlayer }: { readonly storyPlayer: StoryPlayer }): JSX.Element {
   const facts = useLab((state) => ({
     'data-phase': state.phase.name,
     'data-health': state.scene?.observed?.state,
@@ -35,7 +36,7 @@ export function App(): JSX.Element {
   // The lesson for which the student has opened the terminal. The next one begins with its text again.
   const [terminalFor, setTerminalFor] = useState<string | null>(null)
   const hasTerminal = !isPictureAlone && (lesson === undefined || lesson === terminalFor)
-  const story = useStory()
+  const story = useStory(storyPlayer)
   const proof = useProof(story.progress)
   return (
     <main

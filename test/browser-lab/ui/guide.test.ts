@@ -7,6 +7,8 @@ import {
   followRun,
   goBack,
   goNext,
+  isStoryProgress,
+  resumeAfter,
   type StoryProgress,
   shownStep,
 } from '../../../src/browser-lab/ui/guide/story-progress.ts'
@@ -101,6 +103,33 @@ describe('the story', () => {
     const { progress } = goNext(done(STORY_COMMANDS.length - 1), before)
     expect(followRun(progress, before)).toBeNull()
     expect(followRun(progress, answered(9500, 'speed 1/20', { status: 'ok' })).progress.answeredAtMs.at(-1)).toBe(9500)
+  })
+
+  const replayed = (untilMs: number, ...inputs: readonly [number, string][]) => ({
+    setup: { mode: 'dynamo' },
+    inputs: inputs.map(([atMs, line]) => ({ type: 'do', atMs, line })),
+    untilMs,
+  })
+
+  it('holds the run again after a reload, and repeats no command', () => {
+    const held = followRun(done(1), at(2000)).progress
+    const { progress, messages } = resumeAfter(held, replayed(1200, [1000, STEPS[1].line]))
+    expect([messages, followRun(progress, at(2000)).messages]).toEqual([[], HOLD])
+  })
+
+  it('gives the lines that a reload has cut off', () => {
+    const cure = STORY_COMMANDS.length
+    const { progress, messages } = resumeAfter(begun(2), replayed(1200, [1000, STEPS[1].line]))
+    expect([progress.leftAtMs, messages]).toEqual([[1000, 1200], [{ type: 'submit', lines: [STEPS[2].line] }]])
+    const inReset = replayed(cure * 1000 + 20, [100, 'speed 1/20'], [cure * 1000, STEPS[cure].line])
+    expect(resumeAfter(begun(cure), inReset).messages).toEqual([{ type: 'submit', lines: ['speed 1/20'] }])
+    expect(resumeAfter(FIRST_PROGRESS, replayed(0))).toBeNull()
+  })
+
+  it("takes from the browser's history only a progress in this story", () => {
+    const ofOtherStory = { ...done(2), awaited: { line: 'kill n1' } }
+    const tooLong = { ...done(2), leftAtMs: STEPS.map(() => 0) }
+    expect([done(2), undefined, {}, ofOtherStory, tooLong].map(isStoryProgress)).toEqual([true, false, false, false, false])
   })
 
   it('lets the run go on after the last step', () => {

@@ -40,7 +40,10 @@ describeInChromium('the story', (visit) => {
         expect(blocks.map(([text]) => text.split('\n'))).toEqual([STORY_COMMANDS, CURE_COMMANDS])
         await opened(page)
         await button(page, 'Watch a story').click()
-        await readOn(page, 0, CHECK)
+        await readOn(page, 0, 2)
+        await page.reload()
+        await showsCaption(page, 2)
+        await readOn(page, 2, CHECK)
         await shows(page, 'main[data-verdict=invalid]')
         const proof = page.getByRole('region', { name: 'Proof' })
         expect(await proof.innerText()).toContain('put seat Ada')
@@ -74,6 +77,35 @@ describeInChromium('the story', (visit) => {
           ['ok', false],
           ['ok', false],
         ])
+      },
+      CALM,
+    ),
+  )
+
+  it('continues after a reload, also within a step, until it is left', { timeout: TEST_MS, tags: 'deep' }, () =>
+    visit(
+      url,
+      async (page) => {
+        await opened(page)
+        await button(page, 'Watch a story').click()
+        await page.reload()
+        await showsCaption(page, 0)
+        await readOn(page, 0, 2)
+        await page.reload()
+        await showsCaption(page, 2)
+        await page.waitForFunction(() => splitbrain.state.moment?.isHeld)
+        await button(page, 'Next').click()
+        await page.reload()
+        await showsCaption(page, 3)
+        await button(page, 'Back').click()
+        await showsCaption(page, 2)
+        await button(page, 'Next').click()
+        await readOn(page, 3, CHECK)
+        expect((await copyAndReplay(page)).lines.filter((line) => !line.startsWith('speed'))).toEqual(STORY_COMMANDS)
+        await button(page, 'Leave the story').click()
+        await page.reload()
+        await opened(page)
+        expect(await page.locator('.guide-bar').getAttribute('data-kind')).not.toBe('story')
       },
       CALM,
     ),

@@ -2,6 +2,7 @@
 import type { CommandScene } from '../../../events/scene/scene.ts'
 import type { Answer } from '../../../language/answer-types.ts'
 import type { ToWorker } from '../../messages.ts'
+import type { Recording } from '../../run/recording.ts'
 import type { LabState } from '../lab-state.ts'
 import { isInPast, speedOf } from '../shown-lab.ts'
 import { TO_NOW } from '../time/time-controls.ts'
@@ -81,6 +82,29 @@ export function goNext(progress: StoryProgress, state: LabState): StoryMove | nu
   if (target > progress.leftAtMs.length && waitsForReader(progress, state)) return beginStep(target, progress, state)
   if (isInPast(state)) return showEndOf(target, progress)
   return status === 'running' && speedOf(state) === 0 ? { progress, messages: [{ type: 'submit', lines: [STORY_SPEED] }] } : null
+}
+
+/** Whether a value from the browser's history, which another version may have written, is a progress in this story. */
+export function isStoryProgress(value: unknown): value is StoryProgress {
+  const { leftAtMs, answeredAtMs, awaited, hasStrayed }: Record<string, unknown> = Object(value)
+  if (!Array.isArray(leftAtMs) || !Array.isArray(answeredAtMs) || leftAtMs.length >= STEPS.length) return false
+  return typeof hasStrayed === 'boolean' && Object(awaited).line === linesOf(leftAtMs.length).at(-1)
+}
+
+/**
+ * Continues after the replay of a saved run, which may end before some lines of the newest step. Returns null if it has none of the first
+ * step, so that the story must start again.
+ */
+export function resumeAfter(saved: StoryProgress, { inputs, untilMs }: Recording): StoryMove | null {
+  const index = saved.leftAtMs.length
+  const beganMs = saved.leftAtMs.at(-1) ?? 0
+  const given = inputs.flatMap((input) => (input.type === 'do' && input.atMs >= beganMs ? [input.line] : []))
+  const lines = linesOf(index).filter((line) => !given.includes(line))
+  if (lines.length === 0) return { progress: { ...saved, hasHeld: false }, messages: [] }
+  if (index === 0 && given.length === 0) return null
+  const leftAtMs = saved.leftAtMs.map((atMs) => Math.min(atMs, untilMs))
+  const progress = { ...saved, leftAtMs, answeredAtMs: saved.answeredAtMs.slice(0, index), hasHeld: false }
+  return { progress, messages: [{ type: 'submit', lines }] }
 }
 
 function waitsForReader({ leftAtMs, answeredAtMs, hasStrayed }: StoryProgress, { moment, phase }: LabState): boolean {

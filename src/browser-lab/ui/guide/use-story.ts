@@ -1,9 +1,7 @@
-/** Connects the story to the client. The story ends with its session. */
-import { useState } from 'preact/hooks'
-import type { LabClient } from '../lab-client.ts'
-import { isInPast } from '../shown-lab.ts'
-import { useClient } from '../use-lab.ts'
-import { FIRST_LINES, FIRST_PROGRESS, followRun, goBack, goNext, type StoryProgress } from './story-progress.ts'
+/** Gives the page's parts the story's progress and its actions. */
+import { useLayoutEffect, useState } from 'preact/hooks'
+import type { StoryPlayer } from './story-player.ts'
+import type { StoryProgress } from './story-progress.ts'
 
 export interface Story {
   readonly progress: StoryProgress | null
@@ -13,36 +11,8 @@ export interface Story {
   leave(): void
 }
 
-export function useStory(): Story {
-  const client = useClient()
-  const [progress, setProgress] = useState<StoryProgress | null>(null)
-  const [actions] = useState(() => playStory(client, setProgress))
-  return { progress, ...actions }
-}
-
-function playStory(client: LabClient, show: (progress: StoryProgress | null) => void): Omit<Story, 'progress'> {
-  let playing: { readonly session: number; readonly progress: StoryProgress } | null = null
-  const keep = (progress: StoryProgress | null): void => {
-    playing = progress && { session: client.state.session, progress }
-    show(progress)
-  }
-  const perform = (decide: typeof followRun): void => {
-    const move = playing && decide(playing.progress, client.state)
-    if (move === null) return
-    keep(move.progress)
-    for (const message of move.messages) client.send(message)
-  }
-  client.listen(() => {
-    if (playing?.session === client.state.session) perform(followRun)
-    else if (playing !== null) keep(null)
-  })
-  const start = (): void => {
-    client.start({ mode: 'dynamo' }, FIRST_LINES)
-    keep(FIRST_PROGRESS)
-  }
-  const leave = (): void => {
-    keep(null)
-    if (!isInPast(client.state)) client.send({ type: 'hold', isHeld: false })
-  }
-  return { start, next: () => perform(goNext), back: () => perform(goBack), leave }
+export function useStory(player: StoryPlayer): Story {
+  const [progress, setProgress] = useState(player.progress)
+  useLayoutEffect(() => player.listen(() => setProgress(player.progress)), [player])
+  return { progress, start: () => player.start(), next: () => player.next(), back: () => player.back(), leave: () => player.leave() }
 }
