@@ -36,6 +36,13 @@ it('students with no markable file are still listed', () => {
   expect(students(findSubmissions([papers({ 'ada.md': 'a', 'pictures/one.png': '' })], ['key.md']))).toEqual(['ada'])
 })
 
+it("a link without a run counts only if it is all that is in a student's folder", () => {
+  const link = 'https://example.org/page.html#lesson=dynamo/cap'
+  const folder = papers({ 'ada/link.txt': link, 'bob/task.txt': link, 'bob/run.txt': `${link}&advance=20` })
+  const found = findSubmissions([folder], [], LABS_AND_LINKS)
+  expect(found.map(({ path }) => path)).toEqual([join(folder, 'ada/link.txt'), join(folder, 'bob/run.txt')])
+})
+
 it('no submission is skipped because of its file name', () => {
   const todo = '```lab todo crash\n> kill n1\n```\n'
   const folder = papers({

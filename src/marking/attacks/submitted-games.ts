@@ -32,6 +32,8 @@ export interface SubmittedGames {
   readonly rejected: Map<string, string>
 }
 
+const NO_RUN = 'the link only opens the challenge, as the one in the address bar does, or was cut short. Ask for the link from "Hand in"'
+
 /** `names` are those that the key may have in a link. */
 export function readGames({ file, content }: SubmissionFile, key: AnswerKey, names: readonly string[], page: PageLinks): SubmittedGames {
   if (!content.ok) return { games: [], rejected: new Map(), doubt: content.why }
@@ -45,7 +47,7 @@ export function readGames({ file, content }: SubmissionFile, key: AnswerKey, nam
     if (name === null) whyNoGame = 'the link is of a free lab, and not of this challenge'
     else if (!names.includes(name))
       whyNoGame = `the link is of another lab. If your page has this challenge under that name, add --lesson ${shellQuote(name)}`
-    else if (!addLink(found, fragment, page)) whyNoGame = 'the link only opens the challenge, or was cut short. Ask for the link to the run'
+    else if (!addLink(found, fragment, page)) whyNoGame = NO_RUN
   }
   if (found.games.length === 0) found.doubt ??= whyNoGame
   return found

@@ -50,7 +50,12 @@ export const LABS: SubmissionKind = { extension: '.md', below: (folder) => submi
 /** The submissions for a challenge or a lesson: saved labs, and files with a link. */
 export const LABS_AND_LINKS: SubmissionKind = {
   ...LABS,
-  below: (folder) => submissionsBelow(folder, (text) => hasTodo(text) || findLinks(text).some(hasRun)),
+  below: (folder) =>
+    submissionsBelow(
+      folder,
+      (text) => hasTodo(text) || findLinks(text).some(hasRun),
+      (text) => findLinks(text).length > 0,
+    ),
   takesLinks: true,
 }
 
@@ -105,10 +110,10 @@ function emptyFolders(folder: string, found: readonly string[]): string[] {
 }
 
 /**
- * Finds the submissions in a folder: Markdown files and files whose text `isWork`. Another file, such as a PDF, counts only if its
- * student submitted neither kind.
+ * Finds the submissions in a folder: Markdown files and files whose text `isWork`. Another file, such as a PDF or one whose text
+ * `isAttempt`, counts only if its student submitted neither kind.
  */
-function submissionsBelow(folder: string, isWork: (text: string) => boolean): string[] {
+function submissionsBelow(folder: string, isWork: (text: string) => boolean, isAttempt?: (text: string) => boolean): string[] {
   const containsWork = (path: string): boolean => fileMatches(path, isWork)
   const texts = findMarkdownFiles(folder, (path) => isMarkdown(path) || containsWork(path))
   const folders = texts.map((path) => dirname(path))
@@ -119,7 +124,8 @@ function submissionsBelow(folder: string, isWork: (text: string) => boolean): st
   const isShared = (path: string): boolean => path === folder || solved.filter((one) => one === path).length > 1
   const isAlone = (path: string): boolean => !names.has(stemOf(path)) && (isShared(dirname(path)) || !folders.includes(dirname(path)))
   const isLoose = (path: string): boolean => isShared(dirname(path)) && pathKindOf(path) === 'file'
-  const isOther = (path: string): boolean => !IGNORED_FILE.test(path) && (DOCUMENT.test(path) || isLoose(path))
+  const containsAttempt = (path: string): boolean => isAttempt !== undefined && fileMatches(path, isAttempt)
+  const isOther = (path: string): boolean => !IGNORED_FILE.test(path) && (DOCUMENT.test(path) || isLoose(path) || containsAttempt(path))
   const documents = findMarkdownFiles(folder, isOther).filter((path) => isOther(path) && isAlone(path))
   return [...texts, ...documents].sort((a, b) => (a < b ? -1 : 1))
 }

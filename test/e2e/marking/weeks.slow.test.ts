@@ -1,5 +1,5 @@
 /** Marks classes whose tables, totals and links are from version 0.7.0, after what teachers, students and mail programs do to them. */
-import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { csvParse } from 'd3-dsv'
 import { describe, expect, test, vi } from 'vitest'
@@ -120,6 +120,20 @@ test("the address bar's link gets the advice to ask for another, and not to rena
   const { failed } = csvParse(read('marks.csv')).find(({ block }) => block === 'lesson') ?? {}
   expect([failed?.includes('"Hand in"'), failed?.includes('--lesson')]).toEqual([true, false])
 })
+
+test.each(['dynamo/cap', 'challenges/stale-seat'])(
+  "the address bar's link of %s gets that advice in a student's folder too",
+  async (lab) => {
+    const cwd = freshFolder()
+    for (const student of ['ada', 'bob']) {
+      mkdirSync(join(cwd, 'class', student), { recursive: true })
+      writeFileSync(join(cwd, 'class', student, 'link.txt'), `https://example.org/page.html#lesson=${lab}\n`)
+    }
+    const rows = csvParse((await runBuilt(['mark', 'class', '--key', lab, '--csv', '-'], '', cwd)).out)
+    expect([...new Set(rows.map(({ student }) => student))]).toEqual(['ada', 'bob'])
+    for (const row of rows) expect(row).toMatchObject({ points: '', failed: expect.stringMatching(/address bar.*"Hand in"/) })
+  },
+)
 
 test.skipIf(process.platform !== 'linux').each(['--csv -', '--gradescope results.json'])(
   'with %s, mark names the files that the kernel lacks',
