@@ -50,6 +50,8 @@ export interface ShownStep {
   readonly caption?: RichText
   readonly command?: string
   readonly answer?: string
+  /** Set if the answer has no table, whose columns wrapping would tear apart. */
+  readonly mayWrap?: boolean
   /** Set in a lesson's block. */
   readonly id?: LineId
   /** `request` is a command that the lesson has not waited for, and `answer` is the line in which its answer arrives. */
@@ -113,7 +115,7 @@ export interface CardContent {
 export interface OwnCommand {
   readonly line: string
   /** Null until it has been answered. */
-  readonly answer: { readonly text: string; readonly briefText: string; readonly isOk: boolean } | null
+  readonly answer: { readonly text: string; readonly briefText: string; readonly isOk: boolean; readonly mayWrap: boolean } | null
 }
 
 export interface LessonView extends CardContent {

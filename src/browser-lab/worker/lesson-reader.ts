@@ -85,9 +85,11 @@ export class LessonReader {
     coming.then(
       (answer) => {
         const text = formatAnswerForScreen(answer, commandNameOfLine(line)).join('\n')
-        settle({ text, briefText: briefAnswerOf(answer, text), isOk: answer.status === 'ok' })
+        // A verdict's witness is a table too.
+        const mayWrap = (answer.reportTables ?? answer.table ?? answer.verdicts) === undefined
+        settle({ text, briefText: briefAnswerOf(answer, text), isOk: answer.status === 'ok', mayWrap })
       },
-      (error: unknown) => settle({ text: messageOf(error), briefText: messageOf(error), isOk: false }),
+      (error: unknown) => settle({ text: messageOf(error), briefText: messageOf(error), isOk: false, mayWrap: true }),
     )
   }
 

@@ -114,6 +114,28 @@ describeInChromium('a challenge in the page', (visit) => {
     ),
   )
 
+  it('wraps the answer of why, but not a table', { timeout: TEST_MS, tags: 'deep' }, async () =>
+    visit(
+      await writePage([NAME]),
+      async (page) => {
+        await opened(page)
+        for (const line of ['partition n1 n2 | n3', 'put seat Ada via=n3', 'why']) await typeCommand(page, line)
+        const answer = page.locator('.lesson-steps.own pre')
+        expect(await answer.innerText()).toContain('refused for lack of a reply')
+        for (const size of [
+          { width: 1366, height: 768 },
+          { width: 390, height: 664 },
+        ]) {
+          await page.setViewportSize(size)
+          expect(await answer.evaluate((pre) => pre.scrollWidth - pre.clientWidth)).toBe(0)
+        }
+        await typeCommand(page, 'nodes')
+        expect(await answer.evaluate((pre) => getComputedStyle(pre.firstElementChild ?? pre).whiteSpace)).toBe('pre')
+      },
+      CALM,
+    ),
+  )
+
   it('shows why its set-up has failed, and offers no move', { timeout: TEST_MS }, async () => {
     const file = join(freshFolder(), 'broken.md')
     // `page` refuses a key that cannot win, but has no solution to play in a handout.

@@ -164,6 +164,24 @@ describeInChromium('a lesson in the page', (visit) => {
     )
   })
 
+  it("keeps a card's text in view on a phone, above the newest line of its step", { timeout: TEST_MS, tags: 'deep' }, async () => {
+    const own = freshFolder()
+    const text = 'This text explains the step below it. It takes three lines on a phone, and the step has more lines than the card.'
+    const puts = Array.from({ length: 10 }, (_, at) => `> put a ${at}\n`).join('')
+    writeFileSync(join(own, 'mine.md'), `---\nmode: raft\nnodes: 3\n---\n# Mine\n\n${text}\n\n\`\`\`lab\n${puts}\`\`\`\n`)
+    await visit(
+      await writePage(['mine.md'], own),
+      async (page) => {
+        await until(page, 'run')
+        await react(page, () => action(page, 'run').tap())
+        expect(await page.locator('.lesson-card').evaluate((card) => card.scrollTop)).toBeGreaterThan(50)
+        expect(await outOfSight(page, ['.lesson-card p', '.lesson-steps li:last-child'])).toEqual([])
+        expect(await seriousFindings(page)).toEqual([])
+      },
+      PHONE,
+    )
+  })
+
   it('fits a frame of 800x450, and leaves the focus to the page around it', { timeout: TEST_MS, tags: 'deep' }, async () => {
     const frames = [
       `800 height=450 src="${url}#lesson=${ELECTION}"`,

@@ -11,6 +11,8 @@ import { Steps } from './Steps.tsx'
 
 /** Less than this many pixels below the edge are only the card's padding. */
 const MIN_HIDDEN_PX = 14
+/** A longer text would leave too little room for the lines that scroll below it. */
+const MAX_PINNED_SHARE = 0.65
 
 interface CardBodyProps {
   readonly view: LessonView
@@ -26,11 +28,17 @@ export function CardBody({ view, children, act }: CardBodyProps): JSX.Element {
   const isPlaying = view.buttons.some(({ id }) => id === 'skip')
   const remarks = view.remarks.filter(({ tone }) => tone !== 'task')
   const box = useRef<HTMLElement>(null)
+  const explanation = useRef<HTMLDivElement>(null)
+  const [pinnablePx, setPinnablePx] = useState(0)
   const [hasMore, setHasMore] = useState(false)
   const measure = useCallback((): void => {
     const { scrollHeight = 0, scrollTop = 0, clientHeight = 0 } = box.current ?? {}
     setHasMore(scrollHeight - scrollTop - clientHeight > MIN_HIDDEN_PX)
+    const textPx = explanation.current?.offsetHeight ?? 0
+    setPinnablePx(textPx <= MAX_PINNED_SHARE * clientHeight ? textPx : 0)
   }, [])
+  // The text explains the lines of its step, so it stays in view while they are added.
+  const pinnedPx = steps.length > 0 && view.challenge === undefined ? pinnablePx : 0
   // A new card or question is read from its top. What is added to it comes into view.
   const content = {
     card: JSON.stringify([index, text.length, question?.text, view.challenge?.outcome]),
@@ -53,16 +61,25 @@ export function CardBody({ view, children, act }: CardBodyProps): JSX.Element {
   }, [shownLine])
   useLayoutEffect(() => {
     const observer = new ResizeObserver(measure)
-    for (const element of [box.current, box.current?.firstElementChild]) observer.observe(element as Element)
+    for (const element of [box.current, box.current?.firstElementChild, explanation.current]) observer.observe(element as Element)
     return () => observer.disconnect()
   }, [measure])
   return (
     <div class="lesson-body">
-      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: a keyboard must be able to scroll the card */}
-      <section ref={box} class="lesson-card" tabIndex={0} aria-label="Text of the lesson" onScroll={measure}>
+      <section
+        ref={box}
+        class="lesson-card"
+        style={{ scrollPaddingTop: `${pinnedPx}px` }}
+        // biome-ignore lint/a11y/noNoninteractiveTabindex: a keyboard must be able to scroll the card
+        tabIndex={0}
+        aria-label="Text of the lesson"
+        onScroll={measure}
+      >
         <div aria-live="polite">
           {children}
-          <Rich key={index} text={text} />
+          <div ref={explanation} class={pinnedPx > 0 ? 'lesson-text pinned' : 'lesson-text'}>
+            <Rich key={index} text={text} />
+          </div>
           {question !== undefined && (
             <fieldset class="lesson-question">
               <legend>
@@ -123,5 +140,6 @@ export function Remarks({ remarks }: { readonly remarks: readonly Remark[] }): J
 
 function stepOf({ line, answer }: OwnCommand, isBrief: boolean): ShownStep {
   if (answer === null) return { status: 'running', command: line }
-  return { status: answer.isOk ? 'passed' : 'failed', command: line, answer: isBrief ? answer.briefText : answer.text }
+  const { isOk, text, briefText, mayWrap } = answer
+  return { status: isOk ? 'passed' : 'failed', command: line, answer: isBrief ? briefText : text, mayWrap }
 }

@@ -5,6 +5,8 @@ import type { LineId, ShownStep } from '../../lesson/lesson-view.ts'
 import { Rich } from './Rich.tsx'
 
 const STEP_SIGNS: Readonly<Record<ShownStep['status'], string>> = { waiting: '·', running: '▸', passed: '✓', failed: '✗' }
+/** A line's indent, or its short label with the gap behind it. The line wraps to the right of that. */
+const LABEL = /^(?:.{0,10} {2}| *)(?=\S)/
 
 interface StepsProps {
   readonly steps: readonly ShownStep[]
@@ -32,14 +34,27 @@ export function Steps({ steps, isOwn = false, shownLine = null, show }: StepsPro
                   <Words step={step} />
                 </button>
               )}
-              {/* biome-ignore lint/a11y/noNoninteractiveTabindex: a keyboard must be able to scroll a wide table */}
-              {answer.includes('\n') && <pre tabIndex={0}>{answer}</pre>}
+              {answer.includes('\n') && <LongAnswer answer={answer} mayWrap={step.mayWrap === true} />}
             </div>
             {id === shownLine && <small>in the picture</small>}
           </li>
         )
       })}
     </ol>
+  )
+}
+
+function LongAnswer({ answer, mayWrap }: { readonly answer: string; readonly mayWrap: boolean }): JSX.Element {
+  // biome-ignore lint/a11y/noNoninteractiveTabindex: a keyboard must be able to scroll a wide table
+  if (!mayWrap) return <pre tabIndex={0}>{answer}</pre>
+  return (
+    <pre class="wrapped">
+      {answer.split('\n').map((line, at) => (
+        <span key={at} style={{ '--hang': `${LABEL.exec(line)?.[0].length ?? 0}ch` }}>
+          {`${line}\n`}
+        </span>
+      ))}
+    </pre>
   )
 }
 
