@@ -30,6 +30,12 @@ function canLoadPty(): boolean {
   }
 }
 
+/** The variable `FIREFOX` names a program in another place. */
+export function findFirefox(): string | undefined {
+  const places = [process.env.FIREFOX, '/usr/bin/firefox-esr', '/usr/bin/firefox']
+  return places.find((path) => path !== undefined && existsSync(path))
+}
+
 /** Every other program is an executable of its own name. */
 const FINDERS: Partial<Record<Program, () => boolean>> = {
   redis: () => isOnPath('redis-server') || isOnPath('valkey-server'),
@@ -43,6 +49,7 @@ const FINDERS: Partial<Record<Program, () => boolean>> = {
   rabbitmq: () => isOnPath('rabbitmq-server') && existsSync(join(import.meta.dirname, '../examples/rabbitmq/node_modules')),
   zookeeper: () => existsSync('/usr/share/java/zookeeper.jar') && isOnPath('javac') && isOnPath('cc'),
   chromium: () => findChromium() !== undefined,
+  firefox: () => findFirefox() !== undefined,
   'node-pty': canLoadPty,
   sqlalchemy: () => ['sqlalchemy', 'psycopg2'].every((name) => existsSync(`/usr/lib/python3/dist-packages/${name}`)),
   'recipe-libraries': () => existsSync(join(import.meta.dirname, '../.ci/recipe-libraries/node_modules')),

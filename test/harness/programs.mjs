@@ -17,6 +17,7 @@ export const INSTALL = {
   rabbitmq: 'apt install rabbitmq-server && npm ci --prefix examples/rabbitmq',
   zookeeper: 'apt install libzookeeper-java default-jdk-headless gcc libc6-dev',
   chromium: 'apt install chromium',
+  firefox: 'apt install firefox-esr',
   bash: 'apt install bash',
   fish: 'apt install fish',
   git: 'apt install git',
