@@ -51,6 +51,15 @@ it('a session from a pipe passes with other leaders', { timeout: 120_000 }, asyn
   expect(await runBuilt(['run', 's.md', '--simulated', '--seed', '2', '--repeat', '3'], '', folder)).toMatchObject({ code: 0 })
 })
 
+it('a check without a verdict is not expected again', { timeout: 120_000 }, async () => {
+  const folder = freshFolder()
+  const lines = ['load start', 'wait 1s', 'kill n1 n2', 'wait 1s', 'check', 'save s.md']
+  const { out } = await runBuilt(['--simulated', '--seed', '1', '--nodes', '3'], lines.join('\n'), folder)
+  expect(out).toContain('linearizable: unknown')
+  expect(readFileSync(join(folder, 's.md'), 'utf8')).not.toContain('unknown')
+  expect(await runBuilt(['run', 's.md', '--simulated'], '', folder)).toMatchObject({ code: 0 })
+})
+
 it.for(['page', 'prompt'] as const)('sessions of every mode pass, from the %s', { tags: 'deep', timeout: 1_800_000 }, async (place) => {
   expect(described(await failuresOf(MODES, place, 5, Number(process.env.SPLITBRAIN_SEED || 1)))).toBe('')
 })

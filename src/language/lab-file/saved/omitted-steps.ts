@@ -39,6 +39,7 @@ export function omissionsOf(steps: readonly SavedStep[], end: SessionEnd | undef
       omissions.set(step, { reason: 'a script cannot wait while time is stopped' })
     else if (ofUndecidedLoads.includes(step)) omissions.set(step, { reason: 'no request of the load had ended' })
     else if (checksStateUnderLoad(step, end)) omissions.set(step, { reason: 'under load, timing decides whether the nodes are at rest' })
+    else if (isUndecidedCheck(step)) omissions.set(step, { reason: 'the check had no verdict' })
     else if (end !== undefined && i > lastUndo) {
       const idle = omissionOfIdleFault(steps, i, end, omittedLinks)
       if (idle !== null) omissions.set(step, idle)
@@ -63,6 +64,12 @@ function checksStateUnderLoad({ entry: { seen, printed }, command }: SavedStep, 
   const verdicts = printed?.answer.verdicts ?? []
   if (command.name !== 'check' || seen?.hasLoad !== true || verdicts.some(({ verdict }) => verdict === 'invalid')) return false
   return verdicts.some(({ name }) => end?.stateChecks.includes(name))
+}
+
+/** A new run may well decide the check, and `unknown` claims nothing. A lab file's own `check` stays as its author wrote it. */
+function isUndecidedCheck({ entry: { seen, printed }, command }: SavedStep): boolean {
+  const verdicts = printed?.answer.verdicts?.map(({ verdict }) => verdict) ?? []
+  return command.name === 'check' && seen !== undefined && verdicts.includes('unknown') && !verdicts.includes('invalid')
 }
 
 /** The lab judges a fault only when it ends. For one that is still in force, the traffic on its links decides. */

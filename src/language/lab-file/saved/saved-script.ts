@@ -144,7 +144,7 @@ function closingClaimOf(steps: readonly SavedStep[], omissions: Omissions, end: 
   const last = steps.findLast(({ command }) => !hasEffect(command, 'look', 'pace', 'wait', 'bookkeeping')) ?? steps.at(-1)
   // A lab file that saves itself has chosen its own end.
   if (last?.entry.seen === undefined || seen.hasScheduledChange) return null
-  if (givesVerdict(last.command) && !seen.hasLoad) return null
+  if (givesVerdict(last.command) && !omissions.has(last) && !seen.hasLoad) return null
   if (!seen.hasFaults) return seen.hasLoad && seen.loadOutcome !== 'failed' ? SERVED_LOAD : 'healthy within 30s'
   const repair = steps.findLast(({ command }) => command.effect === 'repair')
   const sinceRepairMs = end.atMs - (repair?.entry.endMs ?? Number.NEGATIVE_INFINITY)
