@@ -200,9 +200,11 @@ function savedSession({ suite, savedSuite }: LabRun): string[] {
   const first = inOrder(suite).slice(0, -1)
   const at = first.findIndex(({ command, actual }, index) => command !== again[index]?.command || actual !== again[index]?.actual)
   const [before, after] = [first[at], again[at]].map((each) => each && describe(each))
+  // A session that has shown a violation ends by expecting it, and so passes.
+  const expectsViolation = again.slice(first.length).some(({ command }) => command.startsWith('expect not '))
   return [
     ...(at === -1 ? [] : [`${before}\nbecame ${after}`]),
-    ...differences({ 'the result of the saved session': [savedSuite.status, suite.status] }),
+    ...differences({ 'the result of the saved session': [savedSuite.status, expectsViolation ? 'passed' : suite.status] }),
   ]
 }
 

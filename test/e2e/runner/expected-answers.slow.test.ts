@@ -39,14 +39,16 @@ test.concurrent('save writes a status and a code, and the saved lab passes', asy
 test('mark gives no points for a reworded value, and names a check that cannot fail', { tags: 'deep' }, async () => {
   const dir = freshFolder()
   const todo = (...lines) => block('Store', lines, 'lab todo store')
-  const check = block('Check', ['> expect acked >= 0', '> get order timeout=20s', 'b2 c1'], 'lab check store points=3')
-  writeFileSync(join(dir, 'key.md'), labText(todo() + check))
+  const key = (...lines) => labText(todo() + block('Check', [...lines, '> get order timeout=20s', 'b2 c1'], 'lab check store points=3'))
+  writeFileSync(join(dir, 'key.md'), key())
+  writeFileSync(join(dir, 'idle-key.md'), key('> expect acked >= 0'))
   writeFileSync(join(dir, 'right.md'), todo('> put order "b2 c1" timeout=20s'))
   writeFileSync(join(dir, 'wrong.md'), todo('> put order "c1 b2" timeout=20s'))
-  const { out, err } = await runBuilt(['mark', 'right.md', 'wrong.md', '--key', 'key.md', '--csv', '-'], '', dir)
+  const { out } = await runBuilt(['mark', 'right.md', 'wrong.md', '--key', 'key.md', '--csv', '-'], '', dir)
   expect(csvParse(out).map(({ student, points }) => [student, points])).toEqual([
     ['right', '3'],
     ['wrong', '0'],
   ])
-  expect(err).toMatch(/^warning: .*acked >= 0/m)
+  const idle = await runBuilt(['mark', 'right.md', '--key', 'idle-key.md', '--csv', '-'], '', dir)
+  expect([idle.code, ...csvParse(idle.out)]).toMatchObject([3, { points: '', failed: expect.stringContaining('acked >= 0') }])
 })
