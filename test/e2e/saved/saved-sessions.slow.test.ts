@@ -60,6 +60,10 @@ it('a check without a verdict is not expected again', { timeout: 120_000 }, asyn
   expect(await runBuilt(['run', 's.md', '--simulated'], '', folder)).toMatchObject({ code: 0 })
 })
 
+it('a fault of idle links is left out although requests are pending', { tags: 'deep', timeout: 300_000 }, async () => {
+  expect(described(await failuresOf(['gfs'], 'prompt', 5, 90_417 + MODES.indexOf('gfs')))).toBe('')
+})
+
 it.for(['page', 'prompt'] as const)('sessions of every mode pass, from the %s', { tags: 'deep', timeout: 1_800_000 }, async (place) => {
   expect(described(await failuresOf(MODES, place, 5, Number(process.env.SPLITBRAIN_SEED || 1)))).toBe('')
 })

@@ -124,9 +124,9 @@ function impairsLinks({ name }: ParsedCommand): boolean {
   return commandsThatEnd(name).some((repair) => ['heal', 'link', 'release'].includes(repair))
 }
 
-/** At full speed, the network reports a request's messages only up to a second later. */
-function isUnreported({ entry: { speed = 1, endMs }, command }: SavedStep, { reportedMs }: SeenTraffic): boolean {
-  return isClientCommand(innermostCommand(command)) && speed === 1 && endMs > reportedMs
+/** At full speed, the network reports a request's messages only up to a second later. A pending request has no answer to keep. */
+function isUnreported({ entry: { speed = 1, endMs, printed }, command }: SavedStep, { reportedMs }: SeenTraffic): boolean {
+  return isClientCommand(innermostCommand(command)) && printed !== null && speed === 1 && endMs > reportedMs
 }
 
 /** Whether the command slows or damages the messages of a link that stays cut. */
