@@ -88,11 +88,15 @@ const MOVES_PER_STEP = 200
 /** For each configuration that an attempt may keep, it may visit this many on the way to one answer. */
 const VISITS_PER_WIDTH = 64
 
-/** Keeps those configurations that have used the fewest operations of unknown outcome, so time and memory are linear in the steps. */
+/**
+ * Keeps those configurations that have used the fewest operations of unknown outcome, so time and memory are linear in the steps.
+ * `isRefuted` saves the wide attempts, if the caller can prove by itself that no execution gets past a step.
+ */
 export function searchExecution<State extends { readonly spent: Spent }, S extends Step, Assumed>(
   steps: readonly S[],
   chooser: MoveChooser<State, S, Assumed>,
   maxMoves = MAX_MOVES + MOVES_PER_STEP * steps.length,
+  isRefuted: (stuck: S) => boolean = () => false,
 ): Outcome<State, S, Assumed> {
   type Start = Checkpoint<State, S, Assumed>
   type Result = Start | Failure<State, S>
@@ -112,6 +116,7 @@ export function searchExecution<State extends { readonly spent: Spent }, S exten
     result = run(result, FIRST_WIDTH, until)
     for (const retry of RETRIES) if (!isOver(result)) result = run(checkpoints.at(-retry.checkpoints) ?? start, retry.width, until)
   }
+  if ('stuck' in result && !isOver(result) && isRefuted(result.stuck)) return result
   for (const width of WIDTHS) if (!isOver(result)) result = run(start, width, steps.length)
   if ('stuck' in result) return result
   const ends = result.frontier.map(({ state, trail }) => ({ state, execution: () => entriesOf(trail) }))

@@ -26,12 +26,15 @@ export class LockMoves implements MoveChooser<SearchState, LockStep, Assumed> {
   readonly initial: SearchState = { lock: NEW_LOCK, spent: Spent.NONE }
   readonly #groups: readonly Interchangeable<UnknownRequest>[]
   readonly #earlierGrant: Interval | null
+  /** The tokens of the answered grants. No other grant can have one of them, since the answered one would then be impossible. */
+  readonly #grantedTokens: ReadonlySet<number>
 
   /** With an `earlierGrant`, the lock may have any token and holder before its first grant. */
-  constructor(unknown: readonly UnknownRequest[], earlierGrant: Interval | null) {
+  constructor(steps: readonly LockStep[], unknown: readonly UnknownRequest[], earlierGrant: Interval | null) {
     // Of equal requests the earliest goes first. It is available whenever a later one is, and its lease can end no later.
     this.#groups = new Grouper().by(unknown, ({ kind, client, leaseMs }) => JSON.stringify([kind, client, leaseMs]))
     this.#earlierGrant = earlierGrant
+    this.#grantedTokens = new Set(steps.flatMap(({ kind, token }) => (kind === 'lock' ? token : [])))
   }
 
   keyOf({ lock: { token, holder, fromMs, untilMs, latestUntilMs, nowMs } }: SearchState): string {
@@ -59,7 +62,7 @@ export class LockMoves implements MoveChooser<SearchState, LockStep, Assumed> {
   /** Yields the moves in which one more request of unknown outcome brings `step` closer. */
   *#assumptionsFor(step: LockStep, { lock, spent }: SearchState, now: number): Iterable<LockMove> {
     // An earlier lease may have ended at any time, so it matters only if a step shows its token.
-    if (this.#earlierGrant !== null && lacksGrant(lock, step)) {
+    if (this.#earlierGrant !== null && lacksGrant(lock, step) && !this.#grantedTokens.has(step.token)) {
       const assumed: EarlierLease = { kind: 'earlier-lease', operation: this.#earlierGrant, token: step.token }
       const next = stateAfter(lock, assumed)
       if (next !== null) yield { step: null, assumed, state: { lock: next, spent } }
@@ -68,6 +71,7 @@ export class LockMoves implements MoveChooser<SearchState, LockStep, Assumed> {
       const operation = spent.nextOf(group, now)
       if (operation === undefined) continue
       for (const token of tokensToTry(lock, operation, step)) {
+        if (operation.kind === 'lock' && this.#grantedTokens.has(token)) continue
         const assumed: AssumedSuccess = { kind: 'assumed', operation, token, clock: step.clock }
         const next = stateAfter(lock, assumed)
         if (next !== null && helps(step, lock, next)) yield { step: null, assumed, state: { lock: next, spent: spent.with(group) } }
