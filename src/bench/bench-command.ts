@@ -6,6 +6,7 @@ import { benchExplore } from './explore/search-speed.ts'
 import { benchFailover } from './failover-time.ts'
 import { benchNodes } from './large-cluster.ts'
 import { benchJobs } from './load-balancing/policy-comparison.ts'
+import { benchLocks } from './locks/lock-check.ts'
 import { benchMaelstrom } from './maelstrom/router-speed.ts'
 import { benchPage, FULL_PAGE, QUICK_PAGE } from './page/page-speed.ts'
 import { benchRaft } from './raft-throughput.ts'
@@ -63,6 +64,7 @@ const BENCHES: Readonly<Record<string, (print: Print) => Promise<void>>> = {
   shrink: (print) => benchShrink(print, QUICK_BUDGET),
   'shrink-full': (print) => benchShrink(print, FULL_BUDGET),
   transactions: benchTransactions,
+  locks: benchLocks,
   simulated: benchSimulatedComputer,
   chaos: (print) => benchChaos(print, MAIN_MODES),
   'chaos-full': (print) => benchChaos(print, OTHER_MODES),

@@ -1,27 +1,24 @@
 /** Measures `splitbrain check --model list-append` as a whole command, against a program that only parses the same file's lines. */
-import { appendFileSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { appendFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { processStarter } from '../cluster/process/execa-spawn.ts'
 import { packagePath } from '../package.ts'
 import { seededRandom } from '../protocol/random.ts'
 import { inScratchFolder } from './measurement/scratch-folder.ts'
+import { measureCommand } from './measurement/whole-command.ts'
 
 /** The shape of Elle's generated histories. Keys live long, so reads are long and make up most of the file. */
 const [CLIENTS, LIVE_KEYS, MAX_STEPS, MAX_WRITES_PER_KEY] = [10, 10, 4, 256]
 const LINES_PER_WRITE = 2000
 
 const PARSE_ONLY = `require('node:readline').createInterface({ input: require('node:fs').createReadStream(process.argv[1]) }).on('line', JSON.parse)`
-/** Preloaded into every process of a command, so that each records its peak resident memory in kB as it exits. */
-const RECORD_PEAK = `if (require('node:worker_threads').isMainThread)
-  process.on('exit', () => require('node:fs').appendFileSync(__dirname + '/peaks', process.resourceUsage().maxRSS + '\\n'))`
 
 export function benchTransactions(print: (line: string) => void): Promise<void> {
   return inScratchFolder(async ({ folder }) => {
     const file = join(folder, 'history.jsonl')
     for (const size of [100_000, 1_000_000]) {
       writeHistory(file, size)
-      const check = await measure(folder, [packagePath('bin/splitbrain.js'), 'check', file, '--model', 'list-append'])
-      const parse = await measure(folder, ['-e', PARSE_ONLY, file])
+      const check = await measureCommand(folder, [packagePath('bin/splitbrain.js'), 'check', file, '--model', 'list-append'])
+      const parse = await measureCommand(folder, ['-e', PARSE_ONLY, file])
       const fileMb = Math.round(statSync(file).size / 1e6)
       print(
         `transactions ${size} of list-append (${fileMb} MB), strict-serializable: ${check.seconds.toFixed(2)} s, peak ${check.peakMb} MB`,
@@ -31,23 +28,6 @@ export function benchTransactions(print: (line: string) => void): Promise<void> 
       )
     }
   })
-}
-
-/** Runs Node with `args`. The peak is the sum over all of its processes. */
-async function measure(folder: string, args: readonly string[]): Promise<{ readonly seconds: number; readonly peakMb: number }> {
-  const start = await processStarter()
-  const [preload, peaks] = [join(folder, 'record-peak.cjs'), join(folder, 'peaks')]
-  writeFileSync(preload, RECORD_PEAK)
-  writeFileSync(peaks, '')
-  const env = { ...process.env, NODE_OPTIONS: `${process.env.NODE_OPTIONS ?? ''} --require ${JSON.stringify(preload)}` }
-  const startedMs = performance.now()
-  const { exitCode, cause } = await start([process.execPath, ...args], { cwd: folder, stdio: ['ignore', 'ignore', 'inherit'], env }).result
-  const seconds = (performance.now() - startedMs) / 1000
-  if (exitCode !== 0) throw new Error(`the measured command exited with code ${exitCode}`, { cause })
-  const peakKb = readFileSync(peaks, 'utf8')
-    .split('\n')
-    .reduce((sum, line) => sum + Number(line), 0)
-  return { seconds, peakMb: Math.round((peakKb * 1024) / 1e6) }
 }
 
 /** Writes a strictly serializable history of concurrent clients: each transaction takes effect as it completes. */
