@@ -71,11 +71,15 @@ interface Checkpoint<State, S, Assumed> {
   readonly isExhaustive: boolean
 }
 
-/** How many configurations the first attempt keeps at each answer. A correct history seldom needs more. */
-const FIRST_WIDTH = 8
+/**
+ * How many configurations the first attempt keeps at each answer. A correct history seldom needs more. Those that differ only in the
+ * operations of unknown outcome that they have used never merge, so after a few timeouts the time is proportional to this width.
+ */
+const FIRST_WIDTH = 2
 const ANSWERS_PER_CHECKPOINT = 128
 /** Where that attempt gets stuck, it goes back so many checkpoints, and passes the place with a greater width. */
 const RETRIES = [
+  { checkpoints: 2, width: 8 },
   { checkpoints: 2, width: 64 },
   { checkpoints: 16, width: 64 },
   { checkpoints: 2, width: 512 },
