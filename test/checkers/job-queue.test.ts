@@ -198,6 +198,21 @@ describe('jobs that only a length shows', () => {
   })
 })
 
+test('a queue is not accused on a guess about which of two equal pushes made a job', () => {
+  const equal = (told: Told): Told => (told.f === 'push' ? { ...told, value: 'work' } : { ...told, facts: { ...told.facts, text: 'work' } })
+  // Job 1 came from the first push, but its delivery is answered after that of job 2.
+  const slowTake = { ...take(2, 'c1', '1.1', 1_002), end: 20 }
+  const told = [
+    equal(lost(push(1, 1))),
+    equal(slowTake),
+    length(4, 1),
+    none(6),
+    equal(lost(push(8, 2))),
+    equal(take(10, 'c2', '2.1', 1_010)),
+  ]
+  expect(verdict(...told, length(22, 2)).verdict).toBe('unknown')
+})
+
 describe('a length that only the search refutes', () => {
   const events = eventsOf([push(1, 1), lost(push(3, 2)), length(5, 2), length(7, 1), take(9, 'c1', '1.1', 1_009), done(11, '1.1')])
 

@@ -30,6 +30,8 @@ export interface QueueHistory {
   readonly jobs: readonly Job[]
   /** The pushes of unknown outcome that made none of `jobs`. */
   readonly unseenPushes: readonly HistoryOperation[]
+  /** Whether two jobs might have come from each other's pushes of unknown outcome. A search that fails then proves nothing. */
+  readonly hasGuessedPushes: boolean
   /** The takes of unknown outcome, and the further copies of a take without a request number, which may arrive after its answer. */
   readonly indeterminateTakes: readonly HistoryOperation[]
   readonly emptyTakes: readonly HistoryOperation[]
@@ -48,9 +50,11 @@ export function queueHistoryOf(operations: readonly HistoryOperation[]): QueueHi
   const select = (kind: string, wanted: string): HistoryOperation[] =>
     operations.filter(({ f, outcome }) => f === kind && outcome === wanted)
   const hasBounds = operations.some((operation) => factOf(operation, 'freeMs') !== undefined)
+  const unseenPushes = claimPushes(jobs, select('push', 'info'))
   return {
     operations,
-    unseenPushes: claimPushes(jobs, select('push', 'info')),
+    unseenPushes,
+    hasGuessedPushes: mayExchangePushes(jobs),
     // A `done` of unknown outcome proves nothing about a job that nobody can have pushed.
     jobs: jobs.filter(({ pushes, deliveries, dones }) => pushes.length + deliveries.length > 0 || dones.some(isAcknowledged)),
     indeterminateTakes: operations.flatMap((take) => (take.f === 'take' ? unansweredCopiesOf(take) : [])),
@@ -110,6 +114,14 @@ function claimPushes(jobs: readonly Job[], indeterminate: readonly HistoryOperat
   // Only a receipt from an earlier run, or a guessed one, names a job that was never delivered.
   for (const { pushes, deliveries } of unpushed) if (deliveries.length === 0) pushes.push(...rest.splice(0, 1))
   return rest
+}
+
+/** Two jobs can exchange their pushes if they have the same text, or if no delivery shows the text of one. */
+function mayExchangePushes(jobs: readonly Job[]): boolean {
+  const claimants = jobs.filter(({ pushes: [push] }) => push?.outcome === 'info' && !isEarlierWrite(push.invoke))
+  const texts = new Set(claimants.map(({ pushes: [push] }) => push?.invoke.value))
+  const hasUndelivered = claimants.some(({ deliveries }) => deliveries.length === 0)
+  return claimants.length > 1 && (hasUndelivered || texts.size < claimants.length)
 }
 
 /** Returns the position of the first answer that shows the job to exist. */

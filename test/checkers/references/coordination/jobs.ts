@@ -178,6 +178,18 @@ function hasGuessedReceipt(operations: readonly HistoryOperation[]): boolean {
   return attempted(operations, 'done').some(({ outcome, invoke }) => outcome === 'info' && !shown.includes(invoke.value))
 }
 
+/** The manual allows `unknown` if the history does not tell which of two pushes without an answer made a job. */
+function hasAmbiguousPushes(operations: readonly HistoryOperation[]): boolean {
+  const jobOf = ({ completion }: HistoryOperation) => completion?.facts?.job
+  const acknowledged = succeeded(operations, 'push').map(jobOf)
+  const delivered = succeeded(operations, 'take').map(jobOf)
+  const named = attempted(operations, 'done').map(({ invoke }) => Number.parseInt(String(invoke.value), 10))
+  const others = new Set([...delivered, ...named].filter((job) => job !== undefined && !acknowledged.includes(job)))
+  const texts = attempted(operations, 'push').flatMap(({ outcome, invoke }) => (outcome === 'info' ? [invoke.value] : []))
+  const hasEqualTexts = new Set(texts).size < texts.length
+  return others.size > 1 && texts.length > 1 && (hasEqualTexts || [...others].some((job) => !delivered.includes(job)))
+}
+
 /** The manual: if only a length shows the jobs left, a `push` or `done` without an answer by then can make up for a lost job. */
 function hasDoubtfulLength(operations: readonly HistoryOperation[]): boolean {
   const look = succeeded(operations, 'queue').at(-1)
@@ -199,6 +211,7 @@ export const JOBS: readonly Reference[] = [true, false].map((reportsTimes) => ({
   hasExecution,
   // The manual: "Reported times also order requests that overlap." An empty take at 100 ms is not explained by a `done` at 105 ms.
   breaksStricterRule: (operations) => !runs(operations, () => true, { followsClock: true }),
-  mayBeUnknown: (operations) => [hasGuessedReceipt, hasDoubtfulLength, needsUnansweredTake].some((holds) => holds(operations)),
+  mayBeUnknown: (operations) =>
+    [hasGuessedReceipt, hasAmbiguousPushes, hasDoubtfulLength, needsUnansweredTake].some((holds) => holds(operations)),
   lacksEvidence,
 }))
