@@ -1,4 +1,4 @@
-// Drives a cluster from a program. The guide is docs/guides/typescript.md.
+// Drives a cluster from a program. The guide is docs/guides/api.md.
 import { openLab } from 'splitbrain'
 
 const lab = await openLab({ nodes: 5, seed: 7 })

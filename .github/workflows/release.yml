@@ -56,4 +56,4 @@ jobs:
           name: package
       - run: >-
           gh release create "$GITHUB_REF_NAME" splitbrain-*.tgz --draft --verify-tag --title "$GITHUB_REF_NAME"
-          --notes "The changes are listed in docs/getting-started/upgrading.md."
+          --notes "The changes are listed in CHANGELOG.md#upgrading."

@@ -1,4 +1,4 @@
-/** Checks that a BatchedStore is linearizable, also across crashes. See docs/guides/existing-code.md. */
+/** Checks that a BatchedStore is linearizable, also across crashes. See docs/guides/libraries.md. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { protocol } from 'splitbrain/protocol'
 import { BatchedStore, type Storage } from './batched-store.ts'

@@ -1,4 +1,4 @@
-/** The elections of liferaft, with its own log in memory. See docs/guides/existing-code.md. */
+/** The elections of liferaft, with its own log in memory. See docs/guides/libraries.md. */
 import Raft from '@markwylde/liferaft'
 import Log from '@markwylde/liferaft/log.js'
 import FixedRaft from 'liferaft-fixed'

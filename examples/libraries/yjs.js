@@ -1,4 +1,4 @@
-/** Replicas of a Yjs map, under all default faults. See docs/guides/existing-code.md. */
+/** Replicas of a Yjs map, under all default faults. See docs/guides/libraries.md. */
 import { protocol } from 'splitbrain/protocol'
 import * as Y from 'yjs'
 

@@ -45,7 +45,7 @@ export async function main(argv: readonly string[], context: CliContext): Promis
   const code = await runCommand(argv, context)
   // The message of a wrong flag or a failed lab names its own cure. Scripts get no further line.
   if ((code === exit.environment || code === exit.unknown) && context.isInteractive === true)
-    printLine(context.stderr, `For common causes, see ${packagePath('docs/guides/troubleshooting.md')}`)
+    printLine(context.stderr, `For common causes, see ${packagePath('docs/getting-started/install.md#troubleshooting')}`)
   return code
 }
 

@@ -1,4 +1,4 @@
-/** The page of `help health`: the rules of docs/reference/expect.md#health, in short words. */
+/** The page of `help health`: the rules of docs/guides/expect.md#health, in short words. */
 
 export const HEALTH_TOPIC = 'health'
 

@@ -1,6 +1,6 @@
 /**
  * Builds the environment of every foreign program that the lab starts. A program inherits nothing by default, since any variable of the
- * user's may hold a secret, or the address of a server that a test must not touch. docs/reference/environment.md has the same rules.
+ * user's may hold a secret, or the address of a server that a test must not touch. docs/guides/secrets.md#the-environment-of-programs has the same rules.
  */
 import type { SettingSpec, Settings } from './mode.ts'
 

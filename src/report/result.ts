@@ -212,7 +212,7 @@ export interface WriteCounts {
   readonly withinRpo?: number
 }
 
-/** The symptoms that have a section of that name in docs/reference/client-options.md. */
+/** The symptoms that have a section of that name in docs/guides/client-options.md. */
 export const CLIENT_SYMPTOMS = [
   'crash',
   'writes-hang',

@@ -29,7 +29,7 @@ export async function newAutograder(given: string, runSimulated: SubmissionRunne
   const lines = [
     `wrote ${target}, with Splitbrain ${packageVersion()} and without the solution`,
     ...warnings.map(
-      (warning) => `warning: ${warning}. Shorten the answer key, or raise the platform's limits. See docs/teaching/platforms.md#limits`,
+      (warning) => `warning: ${warning}. Shorten the answer key, or raise the platform's limits. See docs/teaching/autograders.md#limits`,
     ),
     ...keyWarnings.map((warning) => `warning: ${warning}`),
     `Gradescope: upload ${join(target, 'gradescope.zip')}`,

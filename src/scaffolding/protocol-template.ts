@@ -5,7 +5,7 @@ export const TEMPLATE_BUG = 'answer-early'
 export function protocolTemplate(language: 'ts' | 'js'): string {
   const typed = (text: string): string => (language === 'ts' ? text : '')
   return `// A store on two nodes. The primary n1 orders the writes and copies them to the backup n2, which answers the reads.
-// A write is answered only when the backup has it, so no read misses it. The API: docs/guides/own-protocol.md in the package.
+// A write is answered only when the backup has it, so no read misses it. The API: docs/guides/protocol.md in the package.
 import { applyOp, ${typed('type Me, type Op, ')}protocol } from 'splitbrain/protocol'
 
 ${typed(`type Message = { type: 'copy'; number: number; op: Op } | { type: 'have'; number: number }\n`)}const p = protocol${typed('<Message>')}()

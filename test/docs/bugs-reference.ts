@@ -8,7 +8,7 @@ export function bugsReference(modes: readonly Mode[]): string {
   const isCommon = (bug: Bug) => modes.every(({ bugs }) => bugs.some(({ name }) => name === bug.name))
   const sections = modes.flatMap(({ name, bugs }) => [`## In ${capitalised(name)} mode`, table(bugs.filter((bug) => !isCommon(bug)))])
   const common = modes[0]?.bugs.filter(isCommon) ?? []
-  return paragraphs([...sections, '## In the [logical clocks](../guides/clocks.md) of all these modes', table(common)])
+  return paragraphs([...sections, '## In the [logical clocks](../guides/faults.md#logical-clocks) of all these modes', table(common)])
 }
 
 function table(bugs: readonly Bug[]): string {

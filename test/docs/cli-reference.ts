@@ -15,7 +15,7 @@ const EXIT_MEANINGS: Record<keyof typeof exit, string> = {
   usage: 'a wrong flag, or a file that cannot be read or has an error, such as a misspelt command',
   environment: 'the machine failed (ports, processes, a full disk), every lab was skipped, or a student is not marked',
   unknown:
-    'undecided: a check [left something out](../reference/history-files.md#when-a-check-is-unknown), a strict run had a [warning](warnings.md), time or memory ran out, `join` did not get the result of every `--shard`, or over 5 % of the seeds gave the checks nothing to judge (`thin`)',
+    'undecided: a check [left something out](../guides/histories.md#when-a-check-is-unknown), a strict run had a [warning](../getting-started/verdicts.md#warnings-and-strict-runs), time or memory ran out, `join` did not get the result of every `--shard`, or over 5 % of the seeds gave the checks nothing to judge (`thin`)',
   timeLimit: 'a lab reached its `limit`',
   interrupted: 'interrupted',
 }

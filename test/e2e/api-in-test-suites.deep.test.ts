@@ -147,7 +147,7 @@ test('a long-lived signal keeps no listener of a closed lab', async () => {
 
 describeWith('postgres', "the manual's test of an application", () => {
   test('passes as it is printed', async () => {
-    const manual = readFileSync(join(ROOT, 'docs/guides/typescript.md'), 'utf8')
+    const manual = readFileSync(join(ROOT, 'docs/guides/api.md'), 'utf8')
     const [, code = ''] = /## An application in the test's process.*?```js\n(.*?)```/s.exec(manual) ?? []
     const pg = createRequire(import.meta.url).resolve('pg')
     const { stdout, exitCode } = await runProgram(code.replace("'splitbrain'", JSON.stringify(API)).replace("'pg'", JSON.stringify(pg)))

@@ -12,8 +12,10 @@ import { COMMAND, freshFolder, ROOT } from './built-cli-runner.ts'
 const TEST_MS = 300_000
 const FENCE = /^(`{3,})(.*)\n([\s\S]*?)^\1$/gm
 const textOf = (page: string): string => readFileSync(join(ROOT, 'docs', page), 'utf8')
-const REFERENCE = readdirSync(join(ROOT, 'docs/reference')).map((name) => `reference/${name}`)
-const PAGES = [...REFERENCE, 'guides/faults.md'].filter((page) => /^```console$/m.test(textOf(page)))
+
+const PAGES = readdirSync(join(ROOT, 'docs'), { recursive: true, encoding: 'utf8' }).filter(
+  (page) => page.endsWith('.md') && /^```console$/m.test(textOf(page)),
+)
 
 /** Durations and numbers of several digits differ from run to run, and the widths of columns with them. */
 function normalised(line: string): string {

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { freshFolder, ROOT, runBuilt } from './built-cli-runner.ts'
 
-const sections = readFileSync(join(ROOT, 'docs/guides/own-service.md'), 'utf8').split(/^## /m)
+const sections = readFileSync(join(ROOT, 'docs/guides/service.md'), 'utf8').split(/^## /m)
 const section = sections.find((text) => text.startsWith('An HTTP server'))
 const [service, server, commands] = [...section.matchAll(/```\w+\n([\s\S]*?)```/g)].map(([, text]) => text)
 

@@ -32,7 +32,7 @@ test.each([
   ['src/modes/dynamo/any.ts', 'test/e2e/lab/modes/dynamo-cluster.slow.test.ts', 'test/e2e/lab/modes/primary-cluster.slow.test.ts'],
   ['test/e2e/lab/stalled-lab.ts', 'test/e2e/lab/expect/stall-excuse.slow.test.ts', 'test/e2e/chaos/minimise/minimise.slow.test.ts'],
   ['test/fixtures/patient/server.mjs', 'test/e2e/cli/chaos-failover-time.slow.test.ts', 'test/e2e/cli/chaos.slow.test.ts'],
-  ['docs/guides/clocks.md', 'test/report/formats/shiviz.test.ts', 'test/e2e/cli/chaos.slow.test.ts'],
+  ['docs/guides/faults.md', 'test/report/formats/shiviz.test.ts', 'test/e2e/cli/chaos.slow.test.ts'],
   ['labs/smoke.md', 'test/runner/bundled-labs.test.ts', 'test/e2e/cli/chaos.slow.test.ts'],
   ['docs/guides/ci.md', 'test/docs/references.test.ts', 'test/e2e/cli/chaos.slow.test.ts'],
 ])('%s affects %s, and not %s', (changed, affected, other) => {

@@ -1,5 +1,5 @@
 // `npm run test:mutation -- AREA`: tries a seeded sample of small changes to an area's source against its tests and seeds.
-// docs/internals/mutation-testing.md explains the method.
+// test/mutation/README.md explains the method.
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Argument, Command } from 'commander'

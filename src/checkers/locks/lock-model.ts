@@ -1,4 +1,4 @@
-/** What a correct lock with leases and fencing tokens may do, one operation at a time. The rules are those of `docs/reference/checks.md`. */
+/** What a correct lock with leases and fencing tokens may do, one operation at a time. The rules are those of `docs/guides/checks.md`. */
 import { processLabel } from '../../history/process-label.ts'
 import type { Interval, SequentialModel } from '../execution/replay.ts'
 import { CLOCK_TICK_MS, type Clock, type LockStep, namedHolderOf, type UnknownRequest } from './lock-steps.ts'

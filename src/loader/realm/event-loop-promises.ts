@@ -1,4 +1,4 @@
-/** Runs the microtasks of a vm context, and finds its unhandled rejections synchronously. See docs/internals/object-roles.md. */
+/** Runs the microtasks of a vm context, and finds its unhandled rejections synchronously. See src/user-protocol/README.md#object-roles. */
 import { type Context, Script } from 'node:vm'
 import { ENDLESS_PROOFS } from '../endless-proof.ts'
 import { realmScript } from './realm-script.ts'

@@ -1,4 +1,4 @@
-/** Node's event loop for one vm context, in virtual time. docs/internals/object-roles.md explains the design. */
+/** Node's event loop for one vm context, in virtual time. src/user-protocol/README.md#object-roles explains the design. */
 import { promisify } from 'node:util'
 import { type Context, Script } from 'node:vm'
 import type { EventLoop } from '../../user-protocol/event-loop-types.ts'

@@ -2,7 +2,7 @@
 import { Refusal } from '../../user-protocol/protocol-errors.ts'
 
 export const NETWORK =
-  'uses the real network. Give the library a transport that calls me.send, me.call or me.connect (docs/guides/transports.md)'
+  'uses the real network. Give the library a transport that calls me.send, me.call or me.connect (docs/guides/libraries.md#calls-connections-and-datagrams)'
 export const FILES = 'uses real files. Give the library a storage that keeps its data in me.disk'
 export const THREADS = 'needs another thread or process, which would make the simulation nondeterministic. Run the work in the node itself'
 export const THREAD_POOL =

@@ -1,4 +1,4 @@
-/** Parses and validates a service file. docs/reference/service-file.md describes the format. */
+/** Parses and validates a service file. docs/guides/service-file.md describes the format. */
 
 import { readApp } from '../../application/app-yaml.ts'
 import { hasOnlyNames, PASS_ENV, PASS_ENV_USAGE, uniteNames } from '../../protocol/program-environment.ts'

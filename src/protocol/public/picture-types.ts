@@ -1,4 +1,4 @@
-/** The vocabulary in which a protocol describes its picture, for the page and the report (docs/guides/picture.md). */
+/** The vocabulary in which a protocol describes its picture, for the page and the report (docs/guides/protocol-screen.md#a-picture-for-your-protocol). */
 import type { Id } from './process-types.ts'
 import type { Span } from './prompt-types.ts'
 

@@ -1,4 +1,4 @@
-/** The public types for the calls and connections between object roles. See docs/guides/transports.md. */
+/** The public types for the calls and connections between object roles. See docs/guides/libraries.md#calls-connections-and-datagrams. */
 
 /** The part of an `AbortSignal` that a call uses. */
 export interface CallSignal {

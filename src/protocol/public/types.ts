@@ -1,5 +1,5 @@
 /**
- * The public types for writing a protocol (docs/guides/own-protocol.md). The files of types in this folder import only one another: the build
+ * The public types for writing a protocol (docs/guides/protocol.md). The files of types in this folder import only one another: the build
  * joins them into the declarations of `splitbrain/protocol`.
  */
 

@@ -15,7 +15,7 @@ export function diagnosisRows({ symptom, seen, request, log, cure }: Diagnosis):
     ['request', request === undefined ? [] : [request]],
     ['log', log.length > 0 ? log : ['the application printed nothing in that time']],
     ['cure', [cure]],
-    ['options', CLIENT_SYMPTOMS.some((one) => one === symptom) ? [`docs/reference/client-options.md#${symptom}`] : []],
+    ['options', CLIENT_SYMPTOMS.some((one) => one === symptom) ? [`docs/guides/client-options.md#${symptom}`] : []],
   ]
   return rows.filter(([, lines]) => lines.length > 0)
 }

@@ -1,4 +1,4 @@
-/** The text format of a schedule, which docs/reference/schedule-files.md describes. */
+/** The text format of a schedule, which docs/guides/simulator.md#schedule-files describes. */
 import { isClient, isNode } from '../../protocol/endpoint-ids.ts'
 import { STREAMS } from '../../protocol/machine.ts'
 import { escapeJsonControls } from '../../util/control-characters.ts'

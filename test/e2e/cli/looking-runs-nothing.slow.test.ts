@@ -70,7 +70,7 @@ describe.concurrent("an author's code", () => {
   ])('is loaded by %s, as the manual says', async (words, entry) => {
     const { dir } = await runBuilt(words.split(' '), '', folderWith(FILES))
     expect(hasRunCode(dir)).toBe(true)
-    expect(readFileSync(packagePath('docs/reference/what-runs-code.md'), 'utf8')).toContain(entry)
+    expect(readFileSync(packagePath('docs/guides/secrets.md'), 'utf8')).toContain(entry)
   })
 })
 

@@ -177,7 +177,7 @@ describe('pass-env', () => {
   })
 
   it('is needed for exactly the variables that the manual does not list', () => {
-    const [, section = ''] = readFileSync(join(ROOT, 'docs/reference/environment.md'), 'utf8').split('## The base list')
+    const [, section = ''] = readFileSync(join(ROOT, 'docs/guides/secrets.md'), 'utf8').split('## The base list')
     const rows = section.split('\n').filter((line) => line.startsWith('|'))
     expect(
       rows

@@ -1,5 +1,5 @@
 /**
- * Counts stale reads and lost writes from a history file, by the definitions of docs/reference/comparison.md. It compares every read with
+ * Counts stale reads and lost writes from a history file, by the definitions of docs/guides/zones.md. It compares every read with
  * every write, knows a write only by its unique value, and imports nothing from the product. It covers `get` and `put`.
  */
 

@@ -8,7 +8,7 @@ import { eventually } from '../../wait.ts'
 import { COMMAND, freshFolder, ROOT, runBuilt } from '../built-cli-runner.ts'
 
 const lab = (frontMatter, commands) => `---\n${frontMatter}\n---\n# A lab\n\`\`\`lab\n${commands}\n\`\`\`\n`
-const GUIDE = readFileSync(join(ROOT, 'docs/guides/simulated.md'), 'utf8')
+const GUIDE = readFileSync(join(ROOT, 'docs/guides/ci.md'), 'utf8')
 const RARE = /````markdown\n(.*?)````/s.exec(GUIDE)[1]
 const FAILOVER = '> put a 1\n> kill leader\n> get a timeout=10s\n1\n> restart last\n> expect healthy'
 

@@ -1,5 +1,5 @@
 // `npm run test:search`: selects bugs that a few plain seeds miss, and compares the guided search with plain seeds on them.
-// docs/internals/mutation-testing.md explains the method.
+// test/mutation/README.md explains the method.
 import { readFileSync, writeFileSync } from 'node:fs'
 import { Argument, Command } from 'commander'
 import { exitOnSignals, positive, runMain, shorten } from '../command-line.mjs'

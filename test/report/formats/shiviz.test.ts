@@ -63,6 +63,6 @@ it('produces a valid ShiViz log when only some events were recorded', () => {
   ])
 })
 
-it('docs/guides/clocks.md contains the ShiViz regex', () => {
-  expect(readFileSync('docs/guides/clocks.md', 'utf8')).toContain(`\n${SHIVIZ_REGEX}\n`)
+it('docs/guides/faults.md contains the ShiViz regex', () => {
+  expect(readFileSync('docs/guides/faults.md', 'utf8')).toContain(`\n${SHIVIZ_REGEX}\n`)
 })

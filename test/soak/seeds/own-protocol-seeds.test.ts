@@ -1,4 +1,4 @@
-/** Runs the protocol template, examples/ and the protocols in docs/guides/own-protocol.md through the built CLI. */
+/** Runs the protocol template, examples/ and the protocols in docs/guides/protocol.md through the built CLI. */
 import { readFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { execa } from 'execa'
@@ -6,9 +6,7 @@ import { expect, test } from 'vitest'
 import { newProtocol } from '../../../src/scaffolding/new-protocol.ts'
 import { papers } from '../../marking/submission-fixtures.ts'
 
-const blocks = [...readFileSync('docs/guides/own-protocol.md', 'utf8').matchAll(/^```ts\n(import [\s\S]*?)^```/gm)].map(
-  ([, code = '']) => code,
-)
+const blocks = [...readFileSync('docs/guides/protocol.md', 'utf8').matchAll(/^```ts\n(import [\s\S]*?)^```/gm)].map(([, code = '']) => code)
 const [register = '', census = '', ownClient = ''] = blocks
 const chain = readFileSync('examples/chain.ts', 'utf8')
 const cwd = papers({ 'register.ts': register, 'census.ts': census, 'own-client.ts': ownClient, 'chain.ts': chain })

@@ -1,5 +1,5 @@
 /**
- * What a correct queue of jobs may do, one operation at a time: the list "Jobs" in `docs/reference/checks.md`. An operation has at most one
+ * What a correct queue of jobs may do, one operation at a time: the list "Jobs" in `docs/guides/checks.md`. An operation has at most one
  * following state, so `step` changes the state in place. A copy for each operation would take quadratic time.
  */
 import { isEarlierWrite } from '../../../history/earlier-run-writes.ts'

@@ -1,4 +1,4 @@
-/** The power cut of real servers, which write their files without the lab. docs/reference/power-cut.md has its limits. */
+/** The power cut of real servers, which write their files without the lab. docs/modes/real-servers.md#power-cuts-of-real-servers has its limits. */
 import { type DataFolder, FileFaultRefused } from '../../../cluster/data-files.ts'
 import type { PowerCuts } from '../../../cluster/node-handle.ts'
 import { messageOf } from '../../../util/error-message.ts'

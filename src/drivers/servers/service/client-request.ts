@@ -1,4 +1,4 @@
-/** Builds the fields of a request to a user's client program that depend on the operation. docs/reference/service-client.md lists them. */
+/** Builds the fields of a request to a user's client program that depend on the operation. docs/guides/service-file.md#the-client-of-a-service-file lists them. */
 import { parseFence } from '../../../models/fencing-token.ts'
 import { durationMsOf } from '../../../models/operations.ts'
 import type { Operation } from '../../../protocol/machine.ts'

@@ -20,7 +20,7 @@ async function run(source: string, ...flags: string[]) {
 }
 
 it("records the guide's picture, with what each node holds", async () => {
-  expect(readFileSync(join(ROOT, 'docs/guides/picture.md'), 'utf8')).toContain(PICTURE.exec(CHAIN)[0].replace(/^ {2}/gm, ''))
+  expect(readFileSync(join(ROOT, 'docs/guides/protocol-screen.md'), 'utf8')).toContain(PICTURE.exec(CHAIN)[0].replace(/^ {2}/gm, ''))
   const held = (await run(CHAIN, '--simulated')).pictures.map(({ nodes }) => [nodes.n2.holds, nodes.n3.holds])
   const [a, b] = [{ text: 'a=1' }, { text: 'b=2' }]
   expect(held).toContainEqual([[a, { ...b, tentative: true }], [a]])

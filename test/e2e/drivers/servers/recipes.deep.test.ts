@@ -1,4 +1,4 @@
-/** Builds applications from the code that docs/reference/client-options.md prints, and runs them in the labs that this code cures. */
+/** Builds applications from the code that docs/guides/client-options.md prints, and runs them in the labs that this code cures. */
 import { readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { expect, it } from 'vitest'
@@ -7,7 +7,7 @@ import { freshFolder, ROOT, runBuilt } from '../../built-cli-runner.ts'
 
 const LIBRARIES = join(ROOT, '.ci/recipe-libraries/node_modules')
 const UNREPLICATED = join(import.meta.dirname, 'fixtures/unreplicated-write.md')
-const SECTIONS = readFileSync(join(ROOT, 'docs/reference/client-options.md'), 'utf8').split(/^#+ /m)
+const SECTIONS = readFileSync(join(ROOT, 'docs/guides/client-options.md'), 'utf8').split(/^#+ /m)
 
 const section = (heading) => SECTIONS.find((text) => text.startsWith(`${heading}\n`))
 const block = (heading) => /```\w+\n([^`]*)```/.exec(section(heading))[1]
