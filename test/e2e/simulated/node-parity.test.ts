@@ -1,4 +1,4 @@
-/** Runs the same small programs on Node and on the simulated computer. `docs/guides/ci.md` lists the differences. */
+/** Runs the same small programs on Node and on the simulated computer. `src/lab/README.md` lists the differences. */
 import { type ChildProcess, spawn } from 'node:child_process'
 import * as dgram from 'node:dgram'
 import * as fs from 'node:fs'

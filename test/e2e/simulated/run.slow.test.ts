@@ -9,7 +9,7 @@ import { COMMAND, freshFolder, ROOT, runBuilt } from '../built-cli-runner.ts'
 
 const lab = (frontMatter, commands) => `---\n${frontMatter}\n---\n# A lab\n\`\`\`lab\n${commands}\n\`\`\`\n`
 const GUIDE = readFileSync(join(ROOT, 'docs/guides/ci.md'), 'utf8')
-const RARE = /````markdown\n(.*?)````/s.exec(GUIDE)[1]
+const RARE = /````markdown file=rare\.md\n(.*?)````/s.exec(GUIDE)[1]
 const FAILOVER = '> put a 1\n> kill leader\n> get a timeout=10s\n1\n> restart last\n> expect healthy'
 
 function folderWith(files) {

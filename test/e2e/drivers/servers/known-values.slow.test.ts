@@ -10,7 +10,7 @@ import { freshFolder, ROOT, runBuilt } from '../../built-cli-runner.ts'
 
 /** The rest of each mark's secret is part of the pattern, since a random id may have `s01` in it. */
 const MARK = /s\d\d(?=-[a-z]{3}|\+uk8| plover|aa11|qDOP|b892|e4c1|CAES|Xq9\+)/g
-/** The files that docs/guides/ci.md calls raw. */
+/** The files that the lab does not mask. */
 const RAW = /\/nodes\/\w+\.log$|\/client\.log$|\/data\/|\/(?:failed|masked-settings)\.json$|\/minimal\.md$/
 const RUN = '.splitbrain/latest'
 

@@ -6,7 +6,7 @@ import { unpacked } from '../../../report/packed-data.ts'
 import { freshFolder, ROOT, runBuilt } from '../../built-cli-runner.ts'
 
 const INHERITED = { CI_DEPLOY_TOKEN: 'hush-inherited', MIRROR: 'http://ci:hush-mirror@127.0.0.1:1', SPLITBRAIN_SECRETS: 'LICENCE' }
-/** The files that docs/guides/ci.md calls raw. */
+/** The files that the lab does not mask. */
 const RAW = /\/nodes\/\w+\.log$|\/client\.log$|\/data\/|\/(?:failed|masked-settings)\.json$|\.splitbrain\/chaos\//
 
 async function run(args, commands = []) {
