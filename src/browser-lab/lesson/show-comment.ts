@@ -1,7 +1,7 @@
 /** Reads the comments with which a lesson introduces the parts of the page. */
 import { splitLines } from '../../util/markdown/front-matter.ts'
 
-/** The parts that a lesson can introduce with `<!-- show: PART … -->`. docs/guides/browser.md#the-browser-page says what each is. */
+/** The parts that a lesson can introduce with `<!-- show: PART … -->`. docs/guides/browser.md#directing-a-lesson says what each is. */
 export const PAGE_PARTS = ['health', 'verdict', 'data', 'terms', 'timers', 'messages', 'clocks', 'controls', 'details'] as const
 export type PagePart = (typeof PAGE_PARTS)[number]
 
