@@ -36,7 +36,7 @@ test('a cycle through every transaction is found without overflowing the stack',
 })
 
 test('the example in the documentation prints what the page shows, and writes a report', async () => {
-  const page = readFileSync('docs/guides/checks.md', 'utf8')
+  const [, page = ''] = readFileSync('docs/guides/checks.md', 'utf8').split('\n## Checking transactions\n')
   const block = (language: string): string => new RegExp(`^\`\`\`${language}[^\n]*\n(.*?)^\`\`\``, 'ms').exec(page)?.[1] ?? ''
   const [typed = '', ...shown] = block('console').split('\n')
   const folder = mkdtempSync(join(tmpdir(), 'splitbrain-test-'))

@@ -7,7 +7,7 @@ import { main } from '../../../../src/cli/main.ts'
 import { testContext } from '../../../cli/fake-context.ts'
 
 const page = readFileSync('docs/guides/histories.md', 'utf8')
-const block = (language: string): string => new RegExp(`^\`\`\`${language}\n(.*?)^\`\`\``, 'ms').exec(page)?.[1] ?? ''
+const block = (language: string): string => new RegExp(`^\`\`\`${language}[^\n]*\n(.*?)^\`\`\``, 'ms').exec(page)?.[1] ?? ''
 
 describe('the histories documentation page', () => {
   test("the example's actual output matches the page", async () => {
