@@ -20,12 +20,21 @@ export type Verdict = VerdictDetails & Outcome
 
 /** There is no `valid` without evidence. Only the stored results of earlier versions lack it. */
 export type Outcome =
-  { readonly verdict: 'valid'; readonly evidence: Evidence } | { readonly verdict: 'invalid' | 'unknown'; readonly evidence?: Evidence }
+  | {
+      /** The check's [verdict](docs/getting-started/verdicts.md). */
+      readonly verdict: 'valid'
+      /** What the check has judged. Each `valid` has it. */
+      readonly evidence: Evidence
+    }
+  | { readonly verdict: 'invalid' | 'unknown'; readonly evidence?: Evidence }
 
 export interface VerdictDetails {
   /** One sentence: the violation, the reason for `unknown`, or what was checked. */
   readonly why: string
-  /** A code that tells the violations of one check apart, such as `stale`, an anomaly of Elle, or the name of a rule. See also `VACUOUS`. */
+  /**
+   * A code that tells the violations of one check apart, such as `stale`, an anomaly of Elle, or the name of a rule. An `unknown` has
+   * `vacuous` if nothing happened that could have broken the rule.
+   */
   readonly kind?: string
   /** The smallest set of events found that shows the violation, in time order. Empty unless invalid. */
   readonly witness: readonly HistoryEvent[]
@@ -37,10 +46,11 @@ export interface VerdictDetails {
   readonly lostValue?: string | number
   /** The setting or deliberate bug that explains the violation. The lab adds it, not the checker. */
   readonly responsible?: Responsible
-  /** Number of operations checked, without the reads that got no answer. `open` counts those among them whose outcome is unknown. */
+  /** The number of operations checked, without the reads that got no answer. */
   readonly operations: number
+  /** How many of these operations have an unknown outcome. */
   readonly open: number
-  /** What is in the check's scope but was not judged, one clause each. A verdict with any is never `valid`; see `withLeftOut`. */
+  /** What is in the check's scope but was not judged, one clause each. A verdict with any is never `valid`. */
   readonly leftOut?: readonly string[]
   /** What a `valid` has not ruled out, because checking it is too costly or the history hides it. A checker ends `why` with this clause. */
   readonly notRuledOut?: string

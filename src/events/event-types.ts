@@ -31,8 +31,9 @@ export interface MemberHosts {
   readonly front: string
 }
 
-/** One line of events.jsonl. `time` is in nanoseconds since the run began. */
+/** One line of events.jsonl. It has further fields, which depend on its type. */
 export interface LabEvent {
+  /** Nanoseconds since the run began. */
   readonly time: number
   /** The event type, such as `command`, `answer`, `fault` or `health`. Readers must allow for types that they do not know. */
   readonly type: string

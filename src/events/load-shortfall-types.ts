@@ -12,7 +12,8 @@ export interface LoadShortfall extends DueLatency {
   readonly p99Ms: number | null
   /** The requests that were due and never sent. */
   readonly unsent: number
-  /** Requests a second, on average. */
+  /** The requests a second that the load was to send, on average. */
   readonly wantedRate: number
+  /** The rate that it reached. */
   readonly reachedRate: number
 }

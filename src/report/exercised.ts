@@ -1,5 +1,6 @@
 /** What a lab exercised: the scope of its verdict. Counts leave out the health probe and the final reads of the checkers. */
 
+/** A fault that had an effect. */
 export interface StruckFault {
   /** The command with its nodes resolved, such as `kill n2`. The `restart` of a running process is a fault too. */
   readonly command: string
@@ -9,8 +10,9 @@ export interface StruckFault {
   readonly byChaos?: true
 }
 
-/** What `chaos start faults=auto` tried, by kind of fault. A kind that is in neither record was allowed, but did not strike. */
+/** What chaos tried, by kind of fault. A kind that is neither in `struck` nor in `excluded` was allowed, but did not strike. */
 export interface ChaosCoverage {
+  /** The number of faults of each kind. */
   readonly struck: Readonly<Record<string, number>>
   /** The reason for each kind that the system or its driver rules out. */
   readonly excluded: Readonly<Record<string, string>>
@@ -29,8 +31,11 @@ export interface ChaosCoverage {
 }
 
 export interface ActionCount {
+  /** How often the action ran. */
   readonly runs: number
+  /** How often it succeeded. */
   readonly successes: number
+  /** The error of its last failure. */
   readonly lastError?: string
 }
 
@@ -71,7 +76,9 @@ function sum(a = 0, b = 0): number {
 }
 
 export interface ClusterExercise {
+  /** What `chaos` tried, by kind of fault. */
   readonly chaos?: ChaosCoverage
+  /** The faults that had an effect. */
   readonly faults: readonly StruckFault[]
   /** The operations that succeeded before their cluster's first fault, while one was in force, and later while none was. */
   readonly succeeded: { readonly before: number; readonly during: number; readonly after: number }

@@ -4,7 +4,9 @@ import { type ChaosCoverage, joinCoverage } from './exercised.ts'
 import type { Caveat } from './warning.ts'
 
 export interface OmittedRounds {
+  /** The number of these rounds. */
   readonly passed: number
+  /** Their faults. */
   readonly chaos?: ChaosCoverage | undefined
   /** The first caveat of each check. */
   readonly caveats?: readonly Caveat[]

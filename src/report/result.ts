@@ -20,10 +20,13 @@ export type CaseStatus = 'passed' | 'failed' | 'unknown' | 'skipped' | 'environm
 export interface CommandResult {
   /** Line in the lab file, 1-based. */
   readonly line: number
+  /** The command's text. */
   readonly command: string
+  /** Whether the answer was as the lab expects. */
   readonly passed: boolean
   /** The expected output, or null if the lab only expects `ok`. */
   readonly expected: string | null
+  /** The command's answer. */
   readonly actual: string
   /** The parts of the first line of `actual`, masked like it. Null if the answer is `ok`, or if `actual` is all that is known. */
   readonly failure: AnswerFailure | null
@@ -31,12 +34,16 @@ export interface CommandResult {
   readonly summary?: string
   /** The verdicts of the checks that the command ran. Absent if it passed. */
   readonly verdicts?: readonly NamedVerdict[]
-  /** The structured part of the answer of an `expect`, or of one that did not pass. For a failed `expect recovered` it is an `UnservedRequest`. */
+  /**
+   * The structured part of the answer of an `expect`, or of one that did not pass. An `expect` that waited has `waitedFor` and `waitedMs`.
+   * For a failed `expect recovered` it is an {@link UnservedRequest}.
+   */
   readonly facts?: ResultFacts
   /** Set if the command only prepares the test, and did not pass: the lab's reason why there is no verdict then. */
   readonly unprepared?: string
   /** How many milliseconds later the command started than the lab scheduled with `at`. Zero if it was on time or had no `at`. */
   readonly lateMs: number
+  /** How long the command took. */
   readonly ms: number
 }
 
@@ -44,15 +51,17 @@ export interface CommandResult {
 export type UnservedRequest = {
   /** `waiting`: it had no answer yet when the time was over. */
   readonly state: 'waiting' | 'failed'
+  /** The client that sent it, such as `l1`. */
   readonly client: string
   /** Such as `POST /orders/100000007` or `put k1`. */
   readonly request: string
   /** The id of a write over HTTP. */
   readonly id?: string
+  /** When it began. */
   readonly beginNs: number
   /** When it failed, or when the lab stopped waiting for it. */
   readonly endNs: number
-  /** The rest is known only of a request that failed. */
+  /** The node that got it. This field and the next ones are known only of a request that failed. */
   readonly node?: string
   /** Such as `timeout` or `http-503`. */
   readonly error?: string
@@ -65,6 +74,7 @@ export type UnservedRequest = {
 export interface Stall {
   /** Nanoseconds since the run began. */
   readonly time: number
+  /** How long the stall lasted. */
   readonly ms: number
   /** The process that stalled: `lab`, `shim` (the network relay) or a node id. */
   readonly where: string
@@ -76,6 +86,7 @@ export interface Stall {
 
 /** How lab time waited for a busy machine, once the cluster had started. */
 export interface Dilation {
+  /** How long lab time waited in all. */
   readonly waitedMs: number
   /** The lab time that passed, as a share of the real time. */
   readonly pace: number
@@ -83,13 +94,18 @@ export interface Dilation {
   readonly reachedFloor?: true
 }
 
-/** An unplanned node crash (`death`), a forbidden line in a server's log (`log`), or health that was worse than the active faults explain (`finding`). */
+/** An unplanned failure. */
 export interface Incident {
   /** Nanoseconds since the run began. */
   readonly time: number
+  /**
+   * A node's crash (`death`), a forbidden line in a server's log (`log`), or health that was worse than the active faults explain
+   * (`finding`).
+   */
   readonly kind: 'death' | 'log' | 'finding'
-  /** `FatalLine.signature`, if a line of a real server's log names the incident. */
+  /** What identifies the line of a real server's log that names the incident, if there is such a line. */
   readonly signature?: string
+  /** What happened. */
   readonly text: string
   /** The lab action that explains the incident. Null if nothing explains it, which makes the suite fail. */
   readonly explained: string | null
@@ -101,18 +117,23 @@ export interface Incident {
 export interface HostLoss {
   /** The affected process: `shim` (the network relay) or a node id. */
   readonly where: string
+  /** How many were dropped. */
   readonly datagrams: number
 }
 
-/** A row of a timeline, with its time as the label, or a part such as `faults`. An empty label continues the part above. */
+/** A row of a timeline, or a part of an explanation. */
 export interface ExplanationEntry {
+  /** The row's time, or the name of a part, such as `faults`. An empty label continues the part above. */
   readonly label: string
+  /** What happened. */
   readonly text: string
 }
 
 /** The answer of `why`, before its lines are wrapped. */
 export interface ExplanationText {
+  /** The first line of the answer. */
   readonly title: string
+  /** The lines below it. */
   readonly entries: readonly ExplanationEntry[]
 }
 
@@ -126,16 +147,23 @@ export interface FailureCause {
   readonly choice: 'own' | 'typical' | 'slow'
   /** How far that request came, as in the fact `reason` of `why`. */
   readonly reason: string
+  /** What `why` says about that request. */
   readonly explanation: ExplanationText
 }
 
+/** The result of one block of a lab. */
 export interface CaseResult {
+  /** The lab file. */
   readonly file: string
+  /** The block's line in that file. */
   readonly line: number
+  /** The heading above the block. */
   readonly heading: string
+  /** How the block ended. `environment` means that the machine could not run it. */
   readonly status: CaseStatus
   /** The failure reason in one sentence, or null if the block passed. */
   readonly why: string | null
+  /** The result of each command that ran. */
   readonly commands: readonly CommandResult[]
   /** The index in `commands` of the command that failed the block. Absent if no command did. */
   readonly failedIndex?: number
@@ -145,11 +173,14 @@ export interface CaseResult {
   readonly cause?: FailureCause | undefined
   /** The last ten log events before the block ended, oldest first. The verdict of the last check that the block ran is included too. */
   readonly events: readonly LabEvent[]
+  /** The stalls during the block. */
   readonly stalls: readonly Stall[]
+  /** How long the block took. */
   readonly ms: number
 }
 
 export type CheckResult = Verdict & {
+  /** The name of the check. */
   readonly name: string
   /** Whether the check passed. An `invalid` verdict passes if the lab expects a violation (`expect not linearizable`). */
   readonly passed: boolean
@@ -164,14 +195,18 @@ export type CheckResult = Verdict & {
 }
 
 export interface NamedVerdict {
+  /** The name of the check. */
   readonly name: string
+  /** Its verdict. */
   readonly verdict: Verdict['verdict']
   /** What a `valid` leaves open. */
   readonly notRuledOut?: string
 }
 
 export interface HealthSpan {
+  /** The cluster's health. */
   readonly state: HealthState
+  /** How long it lasted. */
   readonly ms: number
 }
 
@@ -179,14 +214,19 @@ export interface HealthSpan {
 export interface Allowance {
   /** `usual`: the application needs this time without a fault. */
   readonly cause: 'warm-up' | 'usual' | 'slow-link'
+  /** The start of the period. */
   readonly fromNs: number
+  /** Its end. */
   readonly toNs: number
+  /** The time that a write may spend in it. */
   readonly ns: number
 }
 
 /** The time in which writes through the application failed or were over a second late. */
 export interface UserOutage {
+  /** The length of that time. */
   readonly ms: number
+  /** The number of writes. */
   readonly writes: number
   /** The writes that were not acknowledged. */
   readonly failed: number
@@ -204,7 +244,9 @@ export interface UserOutage {
 
 /** Counts of the writes through the application. `lost` and `doubled` follow the last read, and need a check's verdict to be certain. */
 export interface WriteCounts {
+  /** The acknowledged writes that the last read lacks. */
   readonly lost: number
+  /** The writes that were stored twice. */
   readonly doubled: number
   /** The writes that got no answer within their timeout. */
   readonly hung: number
@@ -240,6 +282,7 @@ export type Symptom = (typeof SYMPTOMS)[number]
 
 /** Why an application did not pass a lab. */
 export interface Diagnosis {
+  /** The class of the mistake. These codes are never renamed. */
   readonly symptom: Symptom
   /** A finer code than `symptom`, which selects the cure. */
   readonly cause: string
@@ -249,16 +292,19 @@ export interface Diagnosis {
   readonly request?: string
   /** Lines of the application's output from around that moment. */
   readonly log: readonly string[]
+  /** The suggested fix. */
   readonly cure: string
 }
 
 /** The clients' requests since the last `reset`, without the reads of checkers and the administration of the cluster. */
 export interface RequestSummary extends Partial<DueLatency> {
+  /** The requests that were sent. */
   readonly total: number
   /** The requests that succeeded, or failed because of the data, as a `cas` that found another value does. */
   readonly served: number
-  /** The latency of the served requests; null if there were none. */
+  /** The median latency of the served requests, even of very few. Null if there were none. */
   readonly p50Ms: number | null
+  /** Their 99th percentile. */
   readonly p99Ms: number | null
   /** The time in which some client was sending requests. Zero if nothing was measured. */
   readonly measuredMs: number
@@ -266,9 +312,11 @@ export interface RequestSummary extends Partial<DueLatency> {
   readonly unservedMs: number
 }
 
-/** An error in the words of a real server or its client, and the number of operations that ended with it. */
+/** An error in the words of a real server or its client. */
 export interface ClientError {
+  /** The error's text. */
   readonly text: string
+  /** The number of operations that ended with it. */
   readonly count: number
 }
 
@@ -285,7 +333,9 @@ export interface Simulation {
 
 /** What the search of `splitbrain chaos` ran. */
 export interface SearchCoverage {
+  /** The number of seeds that ran. */
   readonly seeds: number
+  /** The number of faults in their runs. */
   readonly faults: number
   /** The runs of the guided search. Absent if the mode has none, or a seed failed first. */
   readonly guidedRuns?: number
@@ -296,14 +346,17 @@ export interface SearchCoverage {
 }
 
 export interface SuiteResult {
+  /** The lab file. */
   readonly file: string
+  /** The lab's title. */
   readonly title: string
   /** Names the suite in JUnit, in place of a file and a title that differ from run to run. */
   readonly testName?: string
   /** Set if the suite is no lab, but the search of `splitbrain chaos`. */
   readonly search?: SearchCoverage
+  /** The mode in which the lab ran. */
   readonly mode: string
-  /** Set if the lab has started other programs than ours (`Mode.driver`). */
+  /** Set if the lab has started other programs than ours. */
   readonly driver?: string | undefined
   /** The mode and the settings that a matrix or the command line chose, as in `dynamo r=1 w=1`. Absent if they chose nothing. */
   readonly configuration?: string
@@ -313,13 +366,17 @@ export interface SuiteResult {
   readonly configurationChanges?: readonly string[]
   /** What the program of real servers gave as its version. Absent if it gave none. */
   readonly serverVersion?: string
+  /** The number of nodes. */
   readonly nodes: number
+  /** The seed of the lab's random choices. */
   readonly seed: string
   /** Settings that are not the mode's defaults. */
   readonly settings: Readonly<Record<string, string>>
   /** The one-based repetition number under `--repeat`. */
   readonly round: number
+  /** The result of each block of the lab. */
   readonly cases: readonly CaseResult[]
+  /** The verdicts of the final checks and of the `always` rules. */
   readonly checks: readonly CheckResult[]
   /** What the lab did that the final checks do not cover by design, each with the reason. Absent if there is nothing. */
   readonly outOfScope?: readonly string[]
@@ -331,7 +388,7 @@ export interface SuiteResult {
   readonly notes?: readonly LabNote[]
   /** Set if a warning leaves the lab without a verdict. */
   readonly strict?: true
-  /** Absent if it was not recorded, as when no cluster ran. */
+  /** The faults that struck, and the operations that succeeded. Absent if they were not recorded, as when no cluster ran. */
   readonly exercised?: Exercised
   /** The latest verdict of each check that the lab's commands ran, on any of its clusters. */
   readonly verdicts: readonly NamedVerdict[]
@@ -344,16 +401,17 @@ export interface SuiteResult {
   readonly operations: { readonly ok: number; readonly fail: number; readonly info: number; readonly conflicts?: number }
   /** The most frequent error texts since the last `reset`, in that order. Those of the final reads count too. Absent if there are none. */
   readonly clientErrors?: readonly ClientError[]
-  /** Present with `configuration`, if a cluster ran. */
+  /** The counts and latencies of the requests that were sent. Present with `configuration`, if a cluster ran. */
   readonly requests?: RequestSummary
   /** The figures of the comparison table, since the last `reset`. Present with `configuration` or with periods, if a cluster ran. */
   readonly figures?: RunFigures
   /** Set if the loads since the last `reset` fell far behind their rates. */
   readonly shortfall?: LoadShortfall
+  /** The cluster's health over time, in order. */
   readonly ribbon: readonly HealthSpan[]
-  /** Absent if no write went through an application. */
+  /** The outage that the users of an application saw. Absent if no write went through an application. */
   readonly outage?: UserOutage
-  /** Absent if no write through an application was counted. */
+  /** What became of the writes through an application. Absent if none was counted. */
   readonly writeCounts?: WriteCounts
   /** How often a copy of the application ended by itself. Absent without an application. */
   readonly crashes?: number
@@ -361,26 +419,31 @@ export interface SuiteResult {
   readonly recovered?: 'yes' | 'no' | 'unknown'
   /** The cure in the lab's front matter. With `cure: auto` it is that of the first diagnosis, or empty if there is none. */
   readonly cure?: string
-  /** Absent if the lab passed, or nothing points to a mistake of an application. */
+  /** Why an application did not pass. Absent if the lab passed, or nothing points to a mistake of an application. */
   readonly diagnoses?: readonly Diagnosis[]
   /** Set if later labs run only after this one has passed. */
   readonly prerequisite?: true
+  /** The times in which the machine did not run a process of the lab. */
   readonly stalls: readonly Stall[]
-  /** Absent if the machine kept up, or the lab ran in real time. */
+  /** How lab time waited for a busy machine. Absent if the machine kept up, or the lab ran in real time. */
   readonly dilation?: Dilation
   /** Unplanned failures, in time order. */
   readonly incidents: readonly Incident[]
   /** Datagrams that the host's kernel dropped. Those addressed to paused nodes are not counted, because such losses are expected. */
   readonly hostLoss: readonly HostLoss[]
+  /** Why the suite ended before its last block, or `none` if it ran to the end. */
   readonly cut: EarlyEnd
   /** Why the lab did not run in this mode, which cannot be simulated. Absent if it ran. */
   readonly skipped?: string
   /** Set if the lab could not start, because a server's program is not installed. */
   readonly lacksProgram?: true
+  /** The command that repeats the run. */
   readonly reproduce: string
+  /** Set if the lab ran on a simulated computer. */
   readonly simulated?: Simulation
   /** Set if the lab ran on real processes, but could run on a simulated computer. */
   readonly canBeSimulated?: true
+  /** The run's folder, or null if it has none. */
   readonly folder: string | null
   /** Set in a result for sharing that has left out the words of the programs. */
   readonly omitsLogs?: true
@@ -388,15 +451,20 @@ export interface SuiteResult {
   readonly earlier?: readonly string[]
   /** File name of the suite's HTML page. Present only in the `result.json` of a report folder. */
   readonly page?: string
+  /** How long the lab took. */
   readonly ms: number
 }
 
 export interface RunResult {
+  /** The version of Splitbrain. */
   readonly version: string
+  /** The version of Node.js. */
   readonly node: string
+  /** The operating system and the processor's architecture. */
   readonly platform: string
   /** The start time in ISO 8601, UTC. */
   readonly startedAt: string
+  /** The factor of `--patience`. */
   readonly patience: number
   readonly suites: readonly SuiteResult[]
   /** The warnings that belong to no lab, such as an unknown tag. Absent if there are none. */
@@ -413,6 +481,7 @@ export interface RunResult {
   readonly omitted?: OmittedRounds
   /** Present if `chaos` ran actions. Of the short labs themselves, `suites` has only those that failed. */
   readonly shortLabs?: readonly ShortLabCoverage[]
+  /** How long the run took. */
   readonly ms: number
 }
 

@@ -7,11 +7,13 @@ import type { LabWarning } from './warning.ts'
 export interface ShortLabCoverage {
   /** The actions with their nodes, such as `import n1`. */
   readonly name: string
-  /** The names of the actions. The steps are those of the first. */
+  /** The names of the actions. */
   readonly actions: readonly string[]
+  /** The steps of the first of these actions, in order. */
   readonly steps: readonly string[]
-  /** How many combinations of a step and a fault there are, and how many of them got a verdict. */
+  /** The number of combinations of a step and a fault. */
   readonly combinations: number
+  /** The number of combinations that got a verdict. */
   readonly covered: number
   /** The labs in which the step did not come, or the fault had no effect. */
   readonly missed: number

@@ -9,12 +9,16 @@ import { runName } from './run-name.ts'
 import type { Table, TableLayout } from './table.ts'
 
 export interface VerdictTable {
+  /** The names of the columns: the modes or configurations that ran. */
   readonly modes: readonly string[]
+  /** A row for each lab. */
   readonly labs: readonly VerdictLabRow[]
 }
 
 export interface VerdictLabRow {
+  /** The lab file. */
   readonly file: string
+  /** The lab's title. */
   readonly title: string
   /** The result by mode, such as `failed (3 of 4)` if three of four runs failed. Modes that did not run are absent. */
   readonly result: Readonly<Record<string, string>>
@@ -25,6 +29,7 @@ export interface VerdictLabRow {
 export interface VerdictRow {
   /** A checker's name, or `operations` for the row of operation counts. */
   readonly name: string
+  /** The verdict or the counts in each mode. */
   readonly byMode: Readonly<Record<string, string>>
 }
 

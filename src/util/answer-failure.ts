@@ -2,8 +2,11 @@
 
 /** The parts of the first line of an answer that is not `ok`. */
 export interface AnswerFailure {
+  /** The first word of the answer. */
   readonly status: 'fail' | 'unknown' | 'refused'
+  /** The error's code, such as `no-leader`. */
   readonly code?: string | undefined
+  /** The rest of the line. */
   readonly reason: string
   /** Set if `reason` is a check's name and verdict. */
   readonly isVerdict?: true

@@ -8,7 +8,9 @@ import { MODE_NAMES } from '../../src/modes/mode-table.ts'
 import { readLessonIndex } from '../../src/runner/lesson-index.ts'
 import { bugsReference } from './bugs-reference.ts'
 import { cliReference } from './cli-reference.ts'
+import { codesReference } from './codes-reference.ts'
 import { commandsReference } from './commands-reference.ts'
+import { resultsReference } from './results-reference.ts'
 import { settingsReference } from './settings-reference.ts'
 import { syllabus } from './syllabus.ts'
 
@@ -24,7 +26,9 @@ const service = { ...(await loadMode(resolve('test/docs/service.yaml'))), name: 
 test.each([
   ['reference/bugs', bugsReference([...modes.values()])],
   ['reference/cli', cliReference(raft)],
+  ['reference/codes', codesReference(readFileSync('src/report/warning.ts', 'utf8'))],
   ['reference/commands', commandsReference([raft, ...others], paperModes, service)],
+  ['reference/results', resultsReference('src/report/formats/json.ts', 'JsonResult')],
   ['reference/settings', settingsReference(raft, others, paperModes)],
   ['teaching/syllabus', syllabus(readLessonIndex())],
 ])('docs/%s.md is current; if not, run npm run docs', async (name, generated) => {
@@ -35,4 +39,12 @@ test.each([
 
 test('the pages cover every built-in mode', () => {
   expect(MODE_NAMES.toSorted()).toEqual([raft, ...others, ...paperModes].map(({ name }) => name).sort())
+})
+
+test('a code without a doc comment is refused', () => {
+  expect(() => codesReference("type WarningCode = /** Described. */ 'old' | 'new'")).toThrow("'new'")
+})
+
+test('a field without a doc comment is refused', () => {
+  expect(() => resultsReference('test/docs/fixtures/undocumented-result.ts', 'Result')).toThrow(/: Part\.bare$/)
 })

@@ -4,13 +4,12 @@ import { classroom50Result, releaseBody } from '../../marking/platforms/classroo
 import { unfinishedFeedback } from '../../marking/platforms/feedback.ts'
 import { gradescopeResult } from '../../marking/platforms/gradescope.ts'
 import { packageVersion } from '../../package.ts'
-import { RESULT_FORMAT } from '../../report/formats/json.ts'
+import { type JsonResult, RESULT_FORMAT } from '../../report/formats/json.ts'
 import { escapeXml } from '../../report/formats/junit.ts'
 import { withoutWorkflowCommands } from '../../report/formats/workflow-command-escaping.ts'
 import { characterReference } from '../../report/markup-escaping.ts'
 import { html } from '../../report/page/html.ts'
 import { securityPolicy } from '../../report/page/security-policy.ts'
-import type { RunResult } from '../../report/result.ts'
 import { escapeJsonControls } from '../../util/control-characters.ts'
 import { type OutputKind, outputKinds } from '../../util/io/output-kinds.ts'
 import type { CliContext } from '../context.ts'
@@ -49,7 +48,10 @@ function jsonText(value: object): string {
 
 /** A run without labs. `unwritten` repeats the message, because that field keeps `join` from passing in every release. */
 function errorJson({ exitCode, message }: CommandError): string {
-  const run: RunResult = {
+  const result: JsonResult = {
+    format: RESULT_FORMAT,
+    exitCode,
+    error: message,
     version: packageVersion(),
     node: process.version,
     platform: `${process.platform} ${process.arch}`,
@@ -59,7 +61,7 @@ function errorJson({ exitCode, message }: CommandError): string {
     unwritten: [message],
     ms: 0,
   }
-  return jsonText({ format: RESULT_FORMAT, exitCode, error: message, ...run })
+  return jsonText(result)
 }
 
 function errorJunit({ message }: CommandError): string {
