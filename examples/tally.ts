@@ -1,4 +1,4 @@
-/** A tally without replication, which shows the commands that a protocol can add to the prompt (docs/guides/protocol-api.md). */
+/** A tally without replication, which shows the commands that a protocol can add to the prompt (docs/guides/protocol-screen.md). */
 import { type HistoryEntry, type Me, protocol } from 'splitbrain/protocol'
 
 const p = protocol()

@@ -37,7 +37,8 @@ export interface PictureNode {
   readonly style?: Span['style'] | undefined
   /**
    * The items that do not fit are counted, so put the important ones first. If all have a `size`, they form a table, whose row ends when
-   * its sizes add up to 1.
+   * its sizes add up to 1. A first row of `strong` items has the headings, and a row of one item is a note. Give `[]` while the process
+   * holds nothing, so that its row keeps its height.
    */
   readonly holds?: readonly PictureItem[] | undefined
   /** Lines for the prompt, by their labels in the process's menu. */

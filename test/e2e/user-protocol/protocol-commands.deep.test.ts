@@ -1,4 +1,4 @@
-/** Runs the example of docs/guides/protocol-api.md on real processes. */
+/** Runs the example of docs/guides/protocol-screen.md on real processes. */
 
 import { readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
@@ -7,7 +7,7 @@ import { openLabFor } from '../../../src/runner/open-lab.ts'
 import { freshFolder, must, say } from '../../lab/real-lab.ts'
 
 test('the documented session prints the documented answers, and a lie is an active fault', async () => {
-  const session = /```text\n> ([^`]*)\n```/.exec(readFileSync('docs/guides/protocol-api.md', 'utf8'))?.[1]?.split('\n> ') ?? []
+  const session = /```text\n> ([^`]*)\n```/.exec(readFileSync('docs/guides/protocol-screen.md', 'utf8'))?.[1]?.split('\n> ') ?? []
   expect(session.length).toBeGreaterThan(5)
   const lab = await openLabFor({ mode: resolve('examples/tally.ts'), seed: 7, baseDir: freshFolder() })
   try {
