@@ -1,13 +1,11 @@
-/** Runs every adapter of the two guides as it is printed, and once with a change that must break it. */
+/** Runs every adapter of docs/guides/libraries.md as it is printed, and once with a change that must break it. */
 import { cpSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { freshFolder, ROOT, runBuilt } from '../built-cli-runner.ts'
 
-const ADAPTERS = ['existing-code.md', 'transports.md'].flatMap((page) => {
-  const text = readFileSync(join(ROOT, 'docs/guides', page), 'utf8')
-  return [...text.matchAll(/```[jt]s\n([\s\S]*?)```/g)].map(([, source]) => source)
-})
+const PAGE = readFileSync(join(ROOT, 'docs/guides/libraries.md'), 'utf8')
+const ADAPTERS = [...PAGE.matchAll(/```[jt]s\n([\s\S]*?)```/g)].map(([, source]) => source)
 
 /** For each adapter in turn: its subject, the text to replace, its replacement, and the rule that then fails. */
 const CASES = [
