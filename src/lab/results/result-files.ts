@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { modeArgument } from '../../modes/load-mode.ts'
 import { packageVersion } from '../../package.ts'
 import { dilationField } from '../../report/dilation.ts'
-import { exitOfSuite } from '../../report/exit-codes.ts'
+import { exitOfSuite, suiteLabel } from '../../report/exit-codes.ts'
 import { RESULT_FORMAT } from '../../report/formats/json.ts'
 import { simulationFlags } from '../../report/formats/simulation-phrases.ts'
 import type { CheckResult, SuiteResult } from '../../report/result.ts'
@@ -26,7 +26,7 @@ import { serverResultOf } from './server-result.ts'
 /** How long a closing lab waits for its open transactions to end. Those that remain expire in the store. */
 const END_TRANSACTIONS_MS = 2_000
 
-/** Writes `result.json` to the run folder. Pruning reads the status in it, and deletes failed runs last. */
+/** Writes `result.json` to the run folder. Pruning reads the status in it, and deletes the runs that did not pass last. */
 export function writeSuiteResult(result: SuiteResult): void {
   if (result.folder !== null) writeResultFile(result.folder, 'lab', result)
 }
@@ -109,12 +109,11 @@ function writeSessionResult(run: Run, record: SessionRecord): void {
 /** Writes `result.json`, unless the run folder is gone: another lab may have pruned it, or the user deleted it. */
 function writeResultFile(folder: string, kind: 'lab' | 'session', result: SuiteResult): void {
   if (!existsSync(folder)) return
-  const status = exitOfSuite(result) === 0 ? 'passed' : 'failed'
   const { version, platform, arch } = process
   const header = {
     format: RESULT_FORMAT,
     kind,
-    status: kind === 'session' ? sessionStatus(result) : status,
+    status: kind === 'session' ? sessionStatus(result) : suiteLabel(result),
     version: packageVersion(),
     node: version,
     platform: `${platform} ${arch}`,

@@ -241,12 +241,12 @@ function isBeingMade(path: string): boolean {
   }
 }
 
-/** Whether the folder holds a finding, or its result.json reports a failure. A run with neither does not count as failed. */
+/** Whether the folder holds a finding, a session that failed, or a lab that did not pass. Most sessions end without a verdict. */
 function hasFailed(path: string): boolean {
   if (existsSync(join(path, FOLDER_SCHEDULE))) return true
   try {
-    const result: unknown = JSON.parse(readFileSync(join(path, 'result.json'), 'utf8'))
-    return typeof result === 'object' && result !== null && 'status' in result && result.status === 'failed'
+    const { kind, status }: Record<string, unknown> = Object(JSON.parse(readFileSync(join(path, 'result.json'), 'utf8')))
+    return kind === 'lab' ? status !== 'passed' : status === 'failed'
   } catch {
     return false
   }
