@@ -2,8 +2,12 @@
 import { createInterface } from 'node:readline'
 import { Connection } from './connection.mjs'
 
-/** ER_CHECKREAD and ER_LOCK_DEADLOCK. Galera also reports a failed certification as a deadlock. */
-const CONFLICTS = [1020, 1213]
+const ER_CHECKREAD = 1020
+/**
+ * At a commit, Galera reports a failed certification with this error. It also does so if it has lost its connection to the cluster while
+ * another transaction was aborting this one (`certify_commit` in wsrep-lib). That write may have reached the other nodes.
+ */
+const ER_LOCK_DEADLOCK = 1213
 const connections = new Map()
 
 /** Hexadecimal digits need no escapes. */
@@ -46,7 +50,8 @@ async function answer(request) {
   } catch (error) {
     // The server rolls back the transaction of a closed connection.
     connection.close()
-    if (CONFLICTS.includes(error.errno)) return { type: 'fail', error: 'conflict' }
+    const isRolledBack = error.errno === ER_CHECKREAD || (error.errno === ER_LOCK_DEADLOCK && !mayHaveCommitted)
+    if (isRolledBack) return { type: 'fail', error: 'conflict' }
     return { type: mayHaveCommitted ? 'info' : 'fail', error: error.message }
   } finally {
     clearTimeout(timer)

@@ -6,20 +6,22 @@ const replicas = Number(process.argv[2] ?? 0)
 /** Two nodes with different views of the cluster may send a client back and forth. */
 const MAX_REDIRECTS = 4
 /** With these errors the server has certainly not run the command. */
-const REFUSALS = /^(MOVED|CLUSTERDOWN|LOADING|TRYAGAIN|NOAUTH)\b/
+const REFUSALS = /^(MOVED|ASK|CLUSTERDOWN|LOADING|TRYAGAIN|NOAUTH|NOREPLICAS)\b/
 const connections = new Map()
 
 /** Sends a command to the node that has its key, and returns the reply with that node's connection. */
-async function sendToOwner(address, words, timeLeft, redirects = 0) {
+async function sendToOwner(address, words, timeLeft, redirects = 0, isAsking = false) {
   const connection = connections.get(address)?.isOpen ? connections.get(address) : new Connection(address)
   connections.set(address, connection)
+  // A node that is importing a slot serves it only after ASKING. If this fails, the command fails too, and reports it.
+  if (isAsking) connection.send(['ASKING'], timeLeft()).catch(() => {})
   try {
     return { connection, reply: await connection.send(words, timeLeft()) }
   } catch (error) {
-    // MOVED means that the node has not run the command, so sending it again cannot apply it twice.
+    // MOVED and ASK mean that the node has not run the command, so sending it again cannot apply it twice.
     const [code, , owner] = error.message.split(' ')
-    if (code !== 'MOVED' || redirects === MAX_REDIRECTS) throw error
-    return sendToOwner(owner, words, timeLeft, redirects + 1)
+    if (!['MOVED', 'ASK'].includes(code) || redirects === MAX_REDIRECTS) throw error
+    return sendToOwner(owner, words, timeLeft, redirects + 1, code === 'ASK')
   }
 }
 
@@ -39,8 +41,8 @@ async function perform({ f, key, value, address, timeout_ms }) {
 
 function answerToError({ f }, error) {
   const isRefusal = error instanceof ReplyError && REFUSALS.test(error.message)
-  // Without its slot and address, each MOVED counts as the same error.
-  return { type: f === 'get' || isRefusal ? 'fail' : 'info', error: error.message.replace(/^MOVED .*/, 'MOVED') }
+  // Without its slot and address, each MOVED or ASK counts as the same error.
+  return { type: f === 'get' || isRefusal ? 'fail' : 'info', error: error.message.replace(/^(MOVED|ASK) .*/, '$1') }
 }
 
 for await (const line of createInterface({ input: process.stdin })) {
