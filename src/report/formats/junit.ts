@@ -120,7 +120,7 @@ function tableSuite(run: RunResult): readonly string[] {
 
 function suiteLines(run: RunResult, suite: SuiteResult, cases: readonly TestCase[]): readonly string[] {
   const name = `${suite.testName ?? suite.title} ${modeAndRound(suite)}`
-  const classname = `${suite.testName ?? className(suite.file)} ${modeAndRound(suite)}`
+  const classname = `${suite.testName ?? className(suite.file)} ${withoutDots(modeAndRound(suite))}`
   const properties = {
     seed: suite.seed,
     mode: suite.mode,
@@ -152,13 +152,18 @@ function simulationProperties({ simulated }: SuiteResult): Readonly<Record<strin
   return { simulated: 'true', 'simulated.timing': String(timing), ...(hash !== undefined && { 'simulated.hash': hash }) }
 }
 
-/** Maps `labs/dynamo/cap.md` to `labs.dynamo.cap`. Jenkins reads dots as package separators, so dots inside names are replaced. */
+/** Maps `labs/dynamo/cap.md` to `labs.dynamo.cap`. */
 function className(file: string): string {
   const parts = file.replace(/\.md$/, '').split('/')
   return parts
     .filter((part) => part !== '')
-    .map((part) => part.replaceAll('.', '·'))
+    .map(withoutDots)
     .join('.')
+}
+
+/** Jenkins reads dots as package separators, so dots inside names are replaced. */
+function withoutDots(name: string): string {
+  return name.replaceAll('.', '·')
 }
 
 function modeAndRound({ round, ...suite }: SuiteResult): string {

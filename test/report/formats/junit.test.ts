@@ -98,6 +98,15 @@ describe('the mapping of LANGUAGE §5', () => {
     expect([classname.slice(0, Math.max(dot, 0)), classname.slice(dot + 1)]).toEqual([packageName, name])
   })
 
+  it.each([
+    [{ file: 'labs/a.md' }, 'labs.a [raft heartbeat=0·05s]'],
+    [{ testName: 'chaos.round-1' }, 'chaos.round-1 [raft heartbeat=0·05s]'],
+  ])('a dot in the configuration does not split the class of %j', (named, classname) => {
+    const configured = only(suite({ ...named, configuration: 'raft heartbeat=0.05s' }))
+    expect(cases(configured)[0]?.attributes.classname).toBe(classname)
+    expect(configured.attributes.name).toContain('heartbeat=0.05s')
+  })
+
   it('the failure body contains the reason, since GitLab shows only the body', () => {
     const broken = suite({
       cases: [failedBlock, block({ status: 'environment', why: 'no ports' })],
