@@ -1,6 +1,7 @@
 /**
- * Which faults of one node each design hides from its clients, according to its paper and not to our code. A design hides a fault if, once
- * it has detected the fault, every request is served as fast as before. The modes of real servers are absent: they run no code of ours.
+ * Which faults of one node each design hides from its clients, according to its paper. A reason that starts with "our" describes our
+ * code instead. A design hides a fault if, once it has detected the fault, every request is served as fast as before. The modes of real
+ * servers are absent: they run no code of ours.
  */
 
 /** `$x` is the faulty node. `rest` is the other nodes, without clients and helpers. */
@@ -63,9 +64,10 @@ const LEADER = {
 const DYNAMO = {
   victim: 'let x = n2',
   load: KEYS,
-  hides: 'R and W are below N (Dynamo §4.5), any node can coordinate (§6.4), and clients prefer the one that replies fastest (§5)',
+  hides:
+    'R and W are below N (Dynamo §4.5), any node can coordinate a read, and any node of the preference list a write (§6.4), and clients prefer the one that replies fastest (§5)',
 }
-const WAITS_FOR_ALL = all([...BAD_LINKS, 'slow disk'], 'a write waits for every replica, and only a silent one is replaced')
+const WAITS_FOR_ALL = all([...BAD_LINKS, 'slow disk'], 'our primary waits for every replica, and only a silent one is replaced')
 
 export const DYNAMO_NODE: Design = { ...DYNAMO, name: 'a Dynamo node', settings: { mode: 'dynamo', nodes: 5 } }
 export const RAFT_LEADER: Design = { ...LEADER, name: 'a Raft leader', settings: { mode: 'raft', nodes: 5 }, victim: 'let x = leader' }
@@ -93,8 +95,8 @@ export const OTHER_DESIGNS: readonly Design[] = [
     victim: 'let x = primary',
     load: KEYS,
     detection: '6s',
-    hides: 'the monitor removes a silent server from the view, and promotes a backup if that was the primary',
-    shows: { ...WAITS_FOR_ALL, 'cut from the clients': 'the monitor still hears the primary, and only the primary serves' },
+    hides: 'our monitor removes a silent server from the view, and promotes a backup if that was the primary',
+    shows: { ...WAITS_FOR_ALL, 'cut from the clients': 'our monitor still hears the primary, and only the primary serves' },
   },
   {
     name: 'a backup',
@@ -102,7 +104,7 @@ export const OTHER_DESIGNS: readonly Design[] = [
     victim: 'let x = backup',
     load: KEYS,
     detection: '6s',
-    hides: 'the monitor removes a silent server from the view, and promotes a backup if that was the primary',
+    hides: 'our monitor removes a silent server from the view, and promotes a backup if that was the primary',
     shows: WAITS_FOR_ALL,
   },
   // No command names the leader of a shard, so each member of one group takes its turn.
@@ -118,7 +120,7 @@ export const OTHER_DESIGNS: readonly Design[] = [
     settings: { mode: 'jobs' },
     victim: 'let x = n2',
     shortTimeout: '250ms',
-    hides: 'the load balancer sends no jobs to a silent server, and servers need neither each other nor a disk',
+    hides: 'our load balancer sends no jobs to a silent server, and servers need neither each other nor a disk',
   },
   {
     name: 'a cache',
@@ -152,7 +154,7 @@ export const OTHER_DESIGNS: readonly Design[] = [
     settings: { mode: 'gfs' },
     victim: 'let x = n2',
     detection: '10s',
-    hides: 'the master notices a silent chunkserver, and grants a new lease after the old one has expired (GFS §3.1, §4.3)',
+    hides: 'the master notices a silent chunkserver (GFS §2.6.2), and grants a new lease after the old one has expired (§3.1)',
     shows: {
       ...all([...CUTS, ...BAD_LINKS, 'slow disk'], 'an append waits for every replica (GFS §3.1), and the master still hears this one'),
       'cut from the clients': 'the master still hears it, so it may stay the primary of a chunk (GFS §3.1)',
@@ -174,7 +176,7 @@ export const OTHER_DESIGNS: readonly Design[] = [
     settings: { mode: 'bayou' },
     victim: `let x = ${node}`,
     hides: 'any one replica serves reads and writes, and a client may change its replica (Bayou §3)',
-    shows: { 'slow disk': 'a replica logs a write before it answers, and a client stays with a replica that answers (Bayou §3)' },
+    shows: { 'slow disk': 'our replica logs a write before it answers, and our client stays with a replica that answers' },
   })),
   {
     name: 'a Borg machine',
@@ -197,7 +199,10 @@ export const OTHER_DESIGNS: readonly Design[] = [
     rate: 20,
     shortTimeout: '1s',
     hides: 'a wallet may ask any node, and nodes leave and rejoin at will (Bitcoin §12)',
-    shows: all([...CUTS, ...BAD_LINKS, 'slow disk'], 'a wallet cannot tell that the node which answers it is behind (Bitcoin §8)'),
+    shows: all(
+      [...CUTS, ...BAD_LINKS, 'slow disk'],
+      'our wallet asks one node, and cannot tell that it is behind. In the paper, a user asks nodes until he is sure of the longest chain (Bitcoin §8)',
+    ),
   },
 ]
 
