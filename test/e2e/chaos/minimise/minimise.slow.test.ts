@@ -40,11 +40,13 @@ async function failedRun() {
   return { dir, folder: latestOf(dir) }
 }
 
-test('the example of the chaos guide gives the lab that it shows, which fails with the bug and passes without it', {
+test('the example of the guide on shrinking gives the lab that it shows, which fails with the bug and passes without it', {
   ...LONG,
   tags: 'deep',
 }, async () => {
-  const [, line, shown] = /^\$ splitbrain (chaos .* --minimise)\n…\n([\s\S]*?\n```\n)/m.exec(readFileSync('docs/guides/chaos.md', 'utf8'))
+  const [, line, shown] = /^\$ splitbrain (chaos .* --minimise)\n…\n([\s\S]*?\n```\n)/m.exec(
+    readFileSync('docs/guides/minimise.md', 'utf8'),
+  )
   const dir = freshFolder()
   // The longer limit keeps a slow machine from ending the work early.
   const { code, out } = await runBuilt(`${line} --minimise-time 5m --json -`.split(' '), '', dir)
