@@ -29,7 +29,7 @@ test.each([
   ['reference/codes', codesReference(readFileSync('src/report/warning.ts', 'utf8'))],
   ['reference/commands', commandsReference([raft, ...others], paperModes, service)],
   ['reference/results', resultsReference('src/report/formats/json.ts', 'JsonResult')],
-  ['reference/settings', settingsReference(raft, others, paperModes)],
+  ['reference/settings', settingsReference(raft, [...others, ...paperModes])],
   ['teaching/syllabus', syllabus(readLessonIndex())],
 ])('docs/%s.md is current; if not, run npm run docs', async (name, generated) => {
   const path = resolve(`docs/${name}.md`)

@@ -6,7 +6,7 @@ import { capitalised, code, list, paragraphs, text } from './markdown.ts'
 /** Other pages list the values of these settings, which differ between modes. */
 const LISTED_ELSEWHERE: Readonly<Record<string, string>> = { mode: '../README.md#modes', bug: 'bugs.md' }
 
-export function settingsReference(raft: Mode, others: readonly Mode[], paperModes: readonly Mode[]): string {
+export function settingsReference(raft: Mode, others: readonly Mode[]): string {
   // Each mode has panels of its own.
   const raftRows = raft.settings.filter(({ name }) => name !== 'panel').map(rowOf)
   const sections = [raft, ...others].flatMap((mode) => {
@@ -28,20 +28,8 @@ export function settingsReference(raft: Mode, others: readonly Mode[], paperMode
     if (page !== undefined) return `${rowOf(setting)} ([values](${page}))`
     return rowOf(choices === undefined || setting.name === 'preset' ? setting : { ...setting, choices })
   })
-  const ownSettings = paperModes.map(
-    ({ name, settings }) => `[${name}](../modes/${name}.md#commands): ${settings.map((setting) => code(setting.name)).join(' ')}`,
-  )
   const appRows = new Set(others.flatMap(({ settings }) => settings.filter(isAppSetting).map(rowOf)))
-  return paragraphs([
-    '## In every mode',
-    list(general),
-    ...sections,
-    '## An application',
-    list([...appRows]),
-    '## Systems from the papers',
-    'Each of these modes has settings of its own, which its page explains.',
-    list(ownSettings),
-  ])
+  return paragraphs(['## In every mode', list(general), ...sections, '## An application', list([...appRows])])
 }
 
 function isAppSetting({ name }: Setting): boolean {
