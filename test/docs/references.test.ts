@@ -15,6 +15,11 @@ import { settingsReference } from './settings-reference.ts'
 import { syllabus } from './syllabus.ts'
 
 const MARKER = '<!-- `npm run docs` generates the rest of this page. -->'
+const RESULT_TYPES = {
+  JsonResult: 'src/report/formats/json.ts',
+  SimReport: 'src/sim/cli/json-report.ts',
+  ExploreReport: 'src/explore/output/explore-report.ts',
+}
 
 const load = (names: readonly string[]) => Promise.all(names.map((name) => loadMode(name)))
 const raft = await loadMode('raft')
@@ -28,7 +33,7 @@ test.each([
   ['reference/cli', cliReference(raft)],
   ['reference/codes', codesReference(readFileSync('src/report/warning.ts', 'utf8'))],
   ['reference/commands', commandsReference([raft, ...others], paperModes, service)],
-  ['reference/results', resultsReference('src/report/formats/json.ts', 'JsonResult')],
+  ['reference/results', resultsReference(RESULT_TYPES)],
   ['reference/settings', settingsReference(raft, [...others, ...paperModes])],
   ['teaching/syllabus', syllabus(readLessonIndex())],
 ])('docs/%s.md is current; if not, run npm run docs', async (name, generated) => {
@@ -46,5 +51,5 @@ test('a code without a doc comment is refused', () => {
 })
 
 test('a field without a doc comment is refused', () => {
-  expect(() => resultsReference('test/docs/fixtures/undocumented-result.ts', 'Result')).toThrow(/: Part\.bare$/)
+  expect(() => resultsReference({ Result: 'test/docs/fixtures/undocumented-result.ts' })).toThrow(/: Part\.bare$/)
 })

@@ -1,7 +1,7 @@
-/** Generates the reference of the JSON result from its type: a section for each named object, and a row for each field. */
+/** Generates the reference of the JSON results from their types: a section for each named object, and a row for each field. */
 import ts from '@typescript/typescript6'
 import { code, paragraphs, table } from './markdown.ts'
-import { commentAsMarkdown, exportedType } from './source-types.ts'
+import { commentAsMarkdown, exportedTypes } from './source-types.ts'
 
 const DESCRIBED_ELSEWHERE = new Map([
   ['HistoryEvent', '[history entry](../guides/histories.md#entries)'],
@@ -9,9 +9,9 @@ const DESCRIBED_ELSEWHERE = new Map([
   ['NoteCode', '[code](codes.md#notes)'],
 ])
 
-export function resultsReference(file: string, root: string): string {
-  const { checker, type: rootType } = exportedType(file, root)
-  const sections = new Map<string, ts.Type>([[root, rootType]])
+/** `roots` has the file that exports the type of each result. */
+export function resultsReference(roots: Record<string, string>): string {
+  const { checker, types: sections } = exportedTypes(roots)
 
   function linkTo(name: string, type: ts.Type): string {
     if ((sections.get(name) ?? type) !== type) throw new Error(`two types have the name ${name}`)

@@ -4,17 +4,23 @@ import { exit } from '../../util/exit-code-table.ts'
 import { plural } from '../../util/plural.ts'
 import type { ExploreOutcome, IncompleteSearch } from '../explore.ts'
 
+/** The output of `explore --json`. */
 export interface ExploreReport {
+  /** The command that wrote this result. */
   readonly kind: 'explore'
+  /** The name of the mode. */
   readonly mode: string
+  /** The deliberate bug, or `none`. */
   readonly bug: string
   /** The status agrees with the exit code, so a search that ends at the default number of states has `passed`. */
   readonly status: 'passed' | 'failed' | 'unknown'
   /** Whether the result is final for the bounds: a violation was found, or the rules were checked in all traces within them. */
   readonly complete: boolean
+  /** Set if the search stopped before it had covered its bounds. `why` says so as text. */
   readonly incomplete?: IncompleteSearch & { readonly why: string }
   /** The rule that the shortest failing trace breaks, unless it shows a mistake in the protocol. */
   readonly rule?: string
+  /** The warnings about a search without a violation. */
   readonly warnings?: readonly LabWarning[]
 }
 

@@ -8,7 +8,7 @@ import { type VerdictTable, verdictTableOf } from '../verdict-table.ts'
 export const RESULT_FORMAT = 1
 
 // `npm run docs` makes docs/reference/results.md from this type, the types that it uses, and their doc comments.
-/** The whole output of `--json`. */
+/** The output of `run --json` and `chaos --json`. */
 export interface JsonResult extends Omit<RunResult, 'suites'> {
   /** The version of this format. It changes when a field changes its meaning, but not when a field is added. */
   readonly format: number

@@ -10,35 +10,46 @@ import type { SeedRangeSummary } from '../runner/seed-worker-pool.ts'
 import type { SearchCounts } from '../search/search-types.ts'
 import type { SituationCount } from './situation-coverage.ts'
 
+/** The output of `sim --json`. */
 export interface SimReport extends SeedRemarks {
+  /** The command that wrote this result. */
   readonly kind: 'sim'
+  /** The name of the mode. */
   readonly mode: string
+  /** The deliberate bug, or `none`. */
   readonly bug: string
   /** The seeds that ran, as an inclusive range `A..B`; `none` if this part of a split CI run got no seeds. */
   readonly seeds: string
-  /** Which part of a split CI run this is, such as `2/5`, and the whole run's seed range. Omitted without `--shard`. */
+  /** Which part of a split CI run this is, such as `2/5`. Absent without `--shard`. */
   readonly shard?: string
+  /** The seed range of the whole split CI run. */
   readonly allSeeds?: string
+  /** The number of seeds that ran. */
   readonly done: number
+  /** The number of seeds that passed. */
   readonly valid: number
-  /**
-   * The seeds that failed. Below, `thin` lists seeds with too few successful operations, and `unknown` those without a verdict.
-   */
+  /** The seeds that failed. */
   readonly invalid: readonly number[]
+  /** The seeds with too few successful operations. */
   readonly thin: readonly number[]
+  /** The seeds without a verdict. */
   readonly unknown: readonly number[]
+  /** How long the command ran, in seconds. */
   readonly seconds: number
   /** With `--coverage`: each situation that the mode declares, and the number of seeds in which it occurred. */
   readonly coverage?: readonly SituationCount[]
   /** With `--for`. `seeds` is then the seed of the search, `done` counts all its runs, and `invalid` holds the seed that repeats its finding. */
   readonly search?: SearchReport
-  /** Only if no seed failed. With `strict`, a warning costs the verdict. */
+  /** The warnings. Absent if a seed failed. */
   readonly warnings?: readonly SimWarning[]
+  /** Set if a warning leaves the run without a verdict. */
   readonly strict?: true
 }
 
 export interface SimWarning {
+  /** The kind of warning. */
   readonly code: 'nothing-judged'
+  /** The warning as text. */
   readonly message: string
 }
 

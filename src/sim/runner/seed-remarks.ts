@@ -10,11 +10,14 @@ const MAX_PRINTED_REFUSALS = 3
 const MAX_REASONS = 1_000
 
 export interface SeedRefusal extends RunRefusal {
+  /** The seed in which the simulator refused the code. */
   readonly seed: number
 }
 
 export interface UndecidedSeed {
+  /** The seed without a verdict. */
   readonly seed: number
+  /** The reason, such as a checker that reached its limit. */
   readonly why: string
   /** Whether the simulator refused the code. `refusals` then has the details. */
   readonly isRefusal: boolean
@@ -28,6 +31,7 @@ export interface SeedRemarks extends SeedScope {
   readonly refusals?: readonly SeedRefusal[]
   /** Why each of the first 1,000 seeds with the verdict `unknown` has it. */
   readonly whyUnknown?: readonly UndecidedSeed[]
+  /** Remarks that do not affect the verdict. */
   readonly notes?: readonly string[]
 }
 

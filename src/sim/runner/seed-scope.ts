@@ -6,16 +6,20 @@ const MAX_TIMERS = 10
 const MAX_PRINTED_TIMERS = 3
 
 export interface TimerLength {
+  /** The name that the protocol gave the timer. */
   readonly name: string
+  /** The timer's delay. */
   readonly ms: number
   /** A process that set it. */
   readonly node: string
 }
 
 export interface UnservedOperation {
+  /** The name of the operation. */
   readonly f: string
-  /** In how many seeds no client got an answer after the faults, and the first of them. */
+  /** In how many seeds no client got an answer after the faults. */
   readonly seeds: number
+  /** The first of those seeds. */
   readonly firstSeed: number
   /** The code with which its last request ended there, unless that timed out. */
   readonly code?: string | undefined
@@ -33,6 +37,7 @@ export interface SeedScope {
   readonly timersNotOutlasted?: readonly TimerLength[]
   /** The operations that were sent, and whose results no check, history rule or guarantee judges. */
   readonly notChecked?: readonly string[]
+  /** The operations that got no response after the faults. */
   readonly notServed?: readonly UnservedOperation[]
   /** The operations in a list `recovers.mustAnswer` that the workload never sent. Present, even if empty, once a seed has checked that list. */
   readonly notSent?: readonly string[]

@@ -12,29 +12,37 @@ export interface Finding {
 }
 
 export interface SearchCounts {
-  /** The guided runs, and those of them that ended with a recovery phase. */
+  /** The number of guided runs. */
   runs: number
+  /** The guided runs that ended with a recovery phase. */
   recoveries: number
-  /** The plain seeds, and those of them without a verdict. */
+  /** The number of plain seeds. */
   seeds: number
+  /** The plain seeds without a verdict. */
   undecided: number[]
   remarks: SeedRemarks
   /** The steps of nodes, in the simulator and in the fast engine. */
   steps: number
-  /** The work of the plain seeds, of the guided runs, and of their replays in the simulator. See `simulatorWork` for the unit. */
+  // `simulatorWork` defines the unit of work.
+  /** The work of the plain seeds, in the unit of the search's budget. */
   seedWork: number
+  /** The work of the guided runs. */
   guidedWork: number
+  /** The work of the replays of guided runs in the simulator. */
   replayWork: number
   /** The features reached, summed over the epochs. */
   features: number
-  /** The candidates for a violation that the simulator did not confirm, and those that were not replayed because too many like them were. */
+  /** The candidates for a violation that the simulator did not confirm. */
   refused: number
+  /** The candidates that were not replayed, because too many like them were. */
   skipped: number
-  /** The guided runs that the simulator replayed, and those of them with a step that it could not or must not make. */
+  /** The guided runs that the simulator replayed. */
   replayed: number
+  /** The replays with a step that the simulator could not or must not make. */
   diverged: number
-  /** The operations that began and that succeeded: in guided runs, or in the seeds if the mode has no guided search. */
+  /** The operations that began: in guided runs, or in the seeds if the mode has no guided search. */
   operations: number
+  /** Those of the operations that succeeded. */
   succeeded: number
   /** The first error of the workload or the configuration that ended an epoch early. */
   mistake?: string
