@@ -7,11 +7,19 @@ function leave(code, sentence) {
   process.exit(code)
 }
 
+/** An installed package cannot build itself. Both ways also work while npm's scripts are switched off. */
+function howToBuild() {
+  const root = require('node:path').dirname(__dirname)
+  return require('node:fs').existsSync(`${root}/src/build`)
+    ? `Run "npm ci && npm run build" in ${root}`
+    : 'npm does not build it if scripts are switched off. In a clone, run "npm ci && npm run build && npm pack", and install the packed file'
+}
+
 function loadCli() {
   try {
     return require('../dist/cli.cjs')
   } catch (error) {
-    return leave(3, error.code === 'MODULE_NOT_FOUND' ? 'dist/ is missing; run npm run build' : error.message)
+    return leave(3, error.code === 'MODULE_NOT_FOUND' ? `dist/ is missing. ${howToBuild()}` : error.message)
   }
 }
 

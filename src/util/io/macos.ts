@@ -1,6 +1,6 @@
 /**
  * What the lab does differently on macOS, which has no /proc. The formats follow Apple's ps(1) and its source, `ps/print.c` of adv_cmds.
- * docs/getting-started/install.md#macos lists the differences.
+ * test/README.md#macos lists the differences.
  */
 import { execFile, execFileSync } from 'node:child_process'
 import { NeedsLinux } from './environment-errors.ts'

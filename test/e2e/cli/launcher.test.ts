@@ -1,6 +1,8 @@
+import { cpSync, mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { run } from '../../start.ts'
+import { freshFolder, ROOT } from '../built-cli-runner.ts'
 
 const launcher = join(import.meta.dirname, '../../../bin/splitbrain.js')
 
@@ -26,4 +28,15 @@ describe('an unsupported environment gets a one-line error', () => {
       stderr: 'splitbrain: native Windows cannot stop and continue processes; use WSL\n',
     })
   })
+})
+
+it.each([
+  ['a clone', 'src/build', 'npm ci && npm run build'],
+  ['an installed package', 'src/modes', 'npm ci && npm run build && npm pack'],
+])('without a build, %s names the commands that make one', (_, folder, commands) => {
+  const root = freshFolder()
+  cpSync(join(ROOT, 'bin'), join(root, 'bin'), { recursive: true })
+  mkdirSync(join(root, folder), { recursive: true })
+  const { exitCode, stderr } = run(process.execPath, [join(root, 'bin/splitbrain.js')])
+  expect([exitCode, stderr]).toEqual([3, expect.stringContaining(`"${commands}"`)])
 })
