@@ -1,5 +1,6 @@
 /** Checks a history file or stream against a named model. */
 import { BadHistory } from '../../history/bad-history-error.ts'
+import { absentFieldError } from '../../history/formats/fields/absent-field-error.ts'
 import type { ImportedHistory } from '../../history/formats/history-builder.ts'
 import { importHistory, importPacked } from '../../history/formats/history-importer.ts'
 import type { DraftEvent } from '../../history/formats/normalization/event-order.ts'
@@ -14,6 +15,7 @@ import { type FileVerdict, withWarnings } from './file-verdict.ts'
 import { type ModelOptions, transactionKindOf, validateModelOptions } from './model-options.ts'
 import { StepTableReader } from './step-table-reader.ts'
 import { describeOutOfScope, otherObjectTest, rejectUnsupportedOperations } from './supported-operations.ts'
+import { judgeUntimedLeases } from './untimed-leases.ts'
 import { normalizeValues } from './value-normalization.ts'
 
 /** Default limits for checking a history file: one minute, and four million search states (about 1 GB). */
@@ -52,7 +54,7 @@ export async function checkHistoryBytes(
     ? importHistory(bytes, file, needs)
     : importPacked(bytes, file, (eventAt) => new StepTableReader(semantics, eventAt), needs))
   const verdict =
-    'result' in history ? judgeSteps(history.result.table, history.result.counts, limits) : checkEvents(history, checker, limits, file)
+    'result' in history ? judgeSteps(history.result.table, history.result.counts, limits) : checkImported(history, checker, limits, file)
   if (verdict.verdict === 'invalid' && history.keyedReadings.length > 0) {
     const events = 'result' in history ? history.unpack() : history.events
     for (const { withKey, error } of history.keyedReadings) {
@@ -73,6 +75,12 @@ function violationRestsOnFail(verdict: Verdict, history: ImportedHistory, checke
   if (checker.semantics !== undefined || !history.events.some(isDoubtful)) return false
   const events = history.events.map((event): DraftEvent => (isDoubtful(event) ? { ...event, type: 'info' } : event))
   return checkEvents({ ...history, events }, checker, limits, 'history').verdict !== 'invalid'
+}
+
+function checkImported(history: ImportedHistory, checker: HistoryFileModel, limits: CheckLimits, file: string): Verdict {
+  const check = (events: readonly DraftEvent[]): Verdict => checkEvents({ ...history, events }, checker, limits, file)
+  if (checker.of !== 'locks' || history.untimedLine === null) return check(history.events)
+  return judgeUntimedLeases(history.events, check, absentFieldError({ field: 'time', unknown: [], line: history.untimedLine }, file))
 }
 
 function checkEvents(

@@ -103,10 +103,22 @@ export function describeOutOfScope(history: readonly NamedEvent[], checker: Chec
     of === undefined || storeOfOperation(f) === of || OPERATIONS_BY_MODEL[name]?.asks.includes(f) === true
   const isSkipped = (event: NamedEvent): boolean =>
     event.about === 'own' || isOfOtherObject(event) || (event.about === undefined && !isInScope(event.f))
-  const skipped = history.filter((event) => event.type === 'invoke' && isSkipped(event))
+  const judged = of === 'locks' ? fencedWritesOf(history) : null
+  const skipped = history.filter((event) => event.type === 'invoke' && isSkipped(event) && !judged?.has(event))
   return skipped.length === 0
     ? []
     : [`these operations were not checked, because ${name} does not support them: ${countKinds(skipped.map(({ f }) => f))}`]
+}
+
+/** Returns the invocations whose response names a lock. The check of locks judges their fencing tokens. */
+function fencedWritesOf(history: readonly NamedEvent[]): ReadonlySet<NamedEvent | undefined> {
+  const invocations = new Map<number, NamedEvent>()
+  const fenced = new Set<NamedEvent | undefined>()
+  for (const event of history) {
+    if (event.type === 'invoke') invocations.set(event.process, event)
+    else if (event.facts?.lock !== undefined) fenced.add(invocations.get(event.process))
+  }
+  return fenced
 }
 
 /** Rejects other tools' list-append histories: our models treat `append` as concatenation and would mistake a list for siblings. */

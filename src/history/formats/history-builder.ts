@@ -21,6 +21,8 @@ export interface ImportedHistory extends Omit<LoadedHistory, 'events'> {
   readonly cutOffLine: number | null
   /** Other ways to read a history without keys. A violation is proven only if it remains in each. */
   readonly keyedReadings: readonly KeyedReading[]
+  /** The line of the first invocation or response without a time; null if each has one. */
+  readonly untimedLine: number | null
 }
 
 /** Takes an unknown field with one value for each process as the key. */
@@ -168,6 +170,8 @@ export class HistoryBuilder {
   /** `allEvents` is needed only for a note. Pass it if a sink has kept the events. */
   finish(allEvents: Iterable<DraftEvent> = this.#events): ImportedHistory {
     const clientFields = this.#standIns.clientFields()
+    const untimed = this.#untimed.find((at) => this.#events[at]?.type !== 'info')
+    const untimedLine = untimed === undefined ? null : (this.#lines[untimed] ?? null)
     if (clientFields.length > 0) for (const event of this.#events as TracedEvent[]) event[WRITTEN_PROCESS] = event.process
     for (const event of this.#events) event.process = this.finalProcess(event.process)
     const timed = { events: this.#events, lines: this.#lines, timeless: this.#untimed }
@@ -197,7 +201,7 @@ export class HistoryBuilder {
       error: absentFieldError(field, this.#file),
       withKey: (event: TracedEvent) => ({ ...event, key: String(field.valueOfProcess.get(event[WRITTEN_PROCESS] ?? event.process)) }),
     }))
-    return { events, lines, faults: this.#faults, notes, cutOffLine: this.#cutOffLine, keyedReadings }
+    return { events, lines, faults: this.#faults, notes, cutOffLine: this.#cutOffLine, keyedReadings, untimedLine }
   }
 
   #requireFields({ type, f, value }: Fields, unknown: readonly string[], line: number): void {
