@@ -32,6 +32,7 @@ it.each([
   ['a folder for each lab', { '1/ada.md': A, '1/bob.md': A, '2/ada.md': B, '2/bob.md': B }, { ada: 'ab', bob: 'ab' }],
   ['tutorials', { 'mon/ada.md': A, 'mon/bob.md': A, 'tue/eve.md': A }, { ada: 'a', bob: 'a', eve: 'a' }],
   ['a tutorial with an unnamed file', { 'mon/ada.md': A, 'mon/session.md': A }, { ada: 'a', session: 'a' }],
+  ['the only folder, with two unnamed files for one lab', { 'ada/a.md': A, 'ada/session.md': A }, { ada: 'a' }],
   ['a folder of late work', { 'ada.md': A, 'late/bob.md': A }, { ada: 'a', bob: 'a' }],
   ['namesakes', { 'mon/ada/a.md': A, 'mon/bob/a.md': A, 'tue/ada/a.md': A }, { 'mon/ada': 'a', bob: 'a', 'tue/ada': 'a' }],
   [

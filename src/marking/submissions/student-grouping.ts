@@ -97,7 +97,8 @@ class FolderReader {
       path,
       own,
       hasImpersonalFile: own.some((file) => dirname(file.path) === path && this.#isImpersonal(file)),
-      hasRivalFiles: this.#hasRivalFiles(own),
+      // Rival files can be several students' work only if a name may be a student's.
+      hasRivalFiles: this.#hasRivalFiles(own) && !own.every((file) => dirname(file.path) === path && this.#hasGenericName(file)),
       hasSeveralLabs: new Set(own.flatMap(this.#layout.labsOf)).size > 1,
     }))
     const students = folders.filter((folder) => (folder.hasImpersonalFile || folder.hasSeveralLabs) && !folder.hasRivalFiles)
@@ -124,7 +125,12 @@ class FolderReader {
   #isImpersonal(file: SubmissionFile): boolean {
     const stem = plainStemOf(file)
     const recurs = this.#byStem.get(stem)?.some(({ path }) => dirname(path) !== dirname(file.path)) === true
-    return recurs || IMPERSONAL.test(stem) || this.#layout.downloadNames.includes(stem)
+    return recurs || this.#hasGenericName(file)
+  }
+
+  #hasGenericName(file: SubmissionFile): boolean {
+    const stem = plainStemOf(file)
+    return IMPERSONAL.test(stem) || this.#layout.downloadNames.includes(stem)
   }
 
   /** Whether two files are work for the same lab, and are not copies of one download. */
