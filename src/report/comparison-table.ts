@@ -20,6 +20,8 @@ import type { Table, TableLayout } from './table.ts'
 import { resultCell, verdictsOf } from './verdict-table.ts'
 
 export const WHOLE_RUN = 'whole run'
+/** A load that is stopped gives up its last few requests, which needs no note. */
+const MIN_SENT_SHARE = 0.99
 
 /** One configuration in one period. */
 export interface ComparedRow {
@@ -173,6 +175,8 @@ function notesOf(suites: readonly SuiteResult[], rows: readonly ComparedRow[]): 
   const isUncounted = measured.some(({ staleReads, lostWrites }) => staleReads?.count === null || lostWrites?.count === null)
   const notes: string[] = []
   if (measured.some(({ due }) => due !== null)) notes.push('Shares and latencies count from when each request was due, sent or not.')
+  if (measured.some(({ due, sent }) => due !== null && sent < due * MIN_SENT_SHARE))
+    notes.push('The load gave up some requests unsent. More clients= may raise served.')
   if (periodColumns(rows).length > 0 && rows.some(({ period }) => period === null))
     notes.push(`${WHOLE_RUN}: all requests, also those between the periods.`)
   if (measured.some(({ staleReads }) => (staleReads?.atLeast ?? 0) > 0))

@@ -70,6 +70,12 @@ test('the share covers all rounds, and is 100% only if every request was served'
   expect([1000, 999, 0].map(after)).toEqual(['100% of 10000', '99.9% of 10000', '90% of 10000'])
 })
 
+test('a note says if the load left requests unsent', () => {
+  const notesOf = (sent) => tableOf({ figures: figures({ due: 1000, sent, served: sent }) }).notes.join()
+  expect(notesOf(900)).toContain('clients=')
+  expect(notesOf(995)).not.toContain('clients=')
+})
+
 test('requests without due times get no share', () => {
   expect(rowOf({ figures: figures({ due: null, served: 1000 }) }).served).toBe('1000/1000 sent')
 })
