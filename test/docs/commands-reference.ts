@@ -25,7 +25,7 @@ export function commandsReference(modes: readonly Mode[], paperModes: readonly M
   const sharedRows = sharedOptions.map(([option, users]) => sharedRow(option, users, entries))
   // The terms of `act` only list the actions of one service file.
   const ofService = commandsOf(service)
-    .filter(({ group }) => group === 'members' || group === 'processes')
+    .filter(({ name, group }) => name === 'exec' || group === 'members' || group === 'processes')
     .map(({ terms: _, ...spec }): Entry => ({ mode: service.name, spec }))
   const commands = [...groupBy([...entries, ...ofService], ({ spec }) => [spec.name])]
   const groups = COMMAND_GROUPS.flatMap((group) => [
