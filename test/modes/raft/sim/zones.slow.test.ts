@@ -15,9 +15,8 @@ function drawTest(mode, seed, changes) {
 
 const zoned = { ...raft, simulation: { ...raft.simulation, drawTest } }
 
-test('no seed breaks a rule', () => {
-  const seeds = Array.from({ length: repetitions(12, 300) }, (_, at) => at + 1)
-  expect(seeds.flatMap((seed) => simulate({ mode: zoned, seed }).violation?.why ?? [])).toEqual([])
+test.each(Array.from({ length: repetitions(12, 300) }, (_, at) => at + 1))('seed %i breaks no rule', (seed) => {
+  expect(simulate({ mode: zoned, seed }).violation?.why).toBeUndefined()
 })
 
 test('the zones change the run', () => {
