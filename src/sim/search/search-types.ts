@@ -42,7 +42,7 @@ export interface SearchCounts {
   diverged: number
   /** The operations that began: in guided runs, or in the seeds if the mode has no guided search. */
   operations: number
-  /** Those of the operations that succeeded. */
+  /** The number of operations that succeeded. */
   succeeded: number
   /** The first error of the workload or the configuration that ended an epoch early. */
   mistake?: string
