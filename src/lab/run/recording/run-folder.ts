@@ -211,7 +211,10 @@ function prune(runs: string): void {
     .sort()
     .reverse()
   if (finished.length <= MAX_KEPT_RUNS) return
-  const keepFirst = [...finished.filter((name) => hasFailed(join(runs, name))), ...finished.filter((name) => !hasFailed(join(runs, name)))]
+  const keepFirst = [
+    ...finished.filter((name) => isWorthKeeping(join(runs, name))),
+    ...finished.filter((name) => !isWorthKeeping(join(runs, name))),
+  ]
   for (const name of keepFirst.slice(MAX_KEPT_RUNS)) {
     try {
       rmSync(join(runs, name), { recursive: true, force: true })
@@ -242,7 +245,7 @@ function isBeingMade(path: string): boolean {
 }
 
 /** Whether the folder holds a finding, a session that failed, or a lab that did not pass. Most sessions end without a verdict. */
-function hasFailed(path: string): boolean {
+function isWorthKeeping(path: string): boolean {
   if (existsSync(join(path, FOLDER_SCHEDULE))) return true
   try {
     const { kind, status }: Record<string, unknown> = Object(JSON.parse(readFileSync(join(path, 'result.json'), 'utf8')))
