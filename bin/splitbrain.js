@@ -7,7 +7,7 @@ function leave(code, sentence) {
   process.exit(code)
 }
 
-/** An installed package cannot build itself. Both ways also work while npm's scripts are switched off. */
+/** Returns advice that works even if npm's scripts are switched off. An installed package has no build script, so it cannot build itself. */
 function howToBuild() {
   const root = require('node:path').dirname(__dirname)
   return require('node:fs').existsSync(`${root}/src/build`)
