@@ -346,9 +346,11 @@ export class World implements SimEnvironment {
   }
 
   skewClock(node: SimEndpoint, rate: number, jumpMs: number): void {
-    if (rate !== node.clock.rate || jumpMs !== 0) this.#tell({ does: 'clock', node: node.id, rate, jumpMs })
+    // `drift` rounds the clock down to a microsecond, so a call that is not recorded would make a replay differ.
+    if (rate === node.clock.rate && jumpMs === 0) return
+    this.#tell({ does: 'clock', node: node.id, rate, jumpMs })
     node.clock.drift(this.#nowUs, rate)
-    if (jumpMs !== 0) node.clock.jumpWall(jumpMs)
+    node.clock.jumpWall(jumpMs)
   }
 
   releaseHeld(): void {

@@ -27,6 +27,17 @@ test('a held message is checked when sent, not again on release, as the sender m
   expect(world.stats.messages).toBe(2)
 })
 
+test('a skew that changes nothing leaves the clock as it is, since no replay repeats it', () => {
+  const scenario = drawKvScenario(toyMode, 7)
+  const world = new World({ mode: toyMode, bug: 'none', scenario, checker: createNoopChecker(), trace: new SimTrace(null), onResult() {} })
+  const [node] = world.nodes
+  world.skewClock(node, 0.95, 0)
+  const untouched = node.clock.copy()
+  world.runUntil(1_001)
+  world.skewClock(node, 0.95, 0)
+  expect(node.clock.localUs(2_000)).toBe(untouched.localUs(2_000))
+})
+
 /** Sends one message from n1 to n2 over a network with these faults. Returns the objects that the checker and n2 got. */
 function sendOnce(faults: Partial<NetworkProfile>): { checked: unknown[]; received: unknown[] } {
   const checked: unknown[] = []
