@@ -44,16 +44,17 @@ export function parseEventFields(
   if (final === true) event.final = final
   if (typeof was === 'string' || was === null) event.was = was
   if (lineage !== undefined) event.lineage = parseLineage(lineage, makeError)
-  if (areFacts(facts)) event.facts = facts
+  const stated = facts === undefined ? null : parseFacts(facts)
+  if (stated !== null) event.facts = stated
   if (typeof txn === 'number' && Number.isSafeInteger(txn)) event.txn = txn
   return event
 }
 
-/** Whether an entry's `facts` field has this tool's format. Other tools may use that field name for something else. */
-function areFacts(raw: unknown): raw is ResultFacts {
-  if (typeof raw !== 'object' || raw === null || Array.isArray(raw)) return false
-  const facts = Object.values(raw)
-  return facts.length > 0 && facts.every((fact) => typeof fact === 'string' || typeof fact === 'number')
+/** Returns the facts that are texts or numbers, or null if there are none. Other tools may use the field for something else too. */
+function parseFacts(raw: unknown): ResultFacts | null {
+  if (typeof raw !== 'object' || raw === null || Array.isArray(raw)) return null
+  const facts = Object.entries(raw).filter(([, fact]) => typeof fact === 'string' || typeof fact === 'number')
+  return facts.length === 0 ? null : Object.fromEntries(facts)
 }
 
 function parseLineage(raw: unknown, makeError: (why: string) => BadHistory): VersionLineage {

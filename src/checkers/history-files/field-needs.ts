@@ -12,7 +12,7 @@ const NEEDS_BY_MODEL: Readonly<Record<string, FieldNeeds>> = {
   sessions: KEYED,
   staleness: { ...KEYED, time: 'durations' },
   watches: KEYED,
-  locks: { ...KEYED, time: 'durations', arguments: new Set(['lock', 'renew']) },
+  locks: { ...KEYED, time: 'durations', arguments: new Set(['lock', 'renew']), fences: true },
   'at-least-once': {
     ...DEFAULT_NEEDS,
     arguments: new Set(['enqueue', 'push']),

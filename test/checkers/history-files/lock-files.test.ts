@@ -58,4 +58,26 @@ describe('a fenced write', () => {
   ])('with %s has no verdict', async (_, write) => {
     expect(await afterTwoGrants(write)).toMatchObject({ verdict: 'unknown' })
   })
+
+  const stale = { lock: 'L', token: 1 }
+  const withFields = (at, fields) => put(undefined).with(at, { ...put(undefined)[at], ...fields })
+
+  test.each([
+    ['fence', withFields(1, { fence: stale })],
+    ['fence', withFields(0, { fence: 1 })],
+    ['token', withFields(1, stale)],
+    ['facts.fence', put({ fence: stale })],
+    ['facts.lockName', put({ lockName: 'L', fencingToken: 1 })],
+  ])('with its fence in the unknown field %s is refused', async (name, write) => {
+    await expect(afterTwoGrants(write)).rejects.toMatchObject({ line: 6, why: expect.stringContaining(`"${name}"`) })
+  })
+
+  test('is judged although another of its facts is no text or number', async () => {
+    expect(await afterTwoGrants(put({ ...stale, accepted: true }))).toMatchObject({ verdict: 'invalid' })
+  })
+
+  test('is not suspected in a field that the grants have too, or in a fact that names no lock', async () => {
+    const entries = aSecondApart([...lock(0, 1), ...put({ version: 1 })]).map((entry) => ({ ...entry, host: 'h' }))
+    expect(await check(entries)).toMatchObject({ verdict: 'valid' })
+  })
 })

@@ -11,7 +11,7 @@ const REMEDIES = {
   error: 'give the entry an "error", which is null if the queue was empty',
 } as const
 
-export type NeededField = keyof typeof REMEDIES
+export type NeededField = keyof typeof REMEDIES | 'facts'
 
 export interface AbsentField {
   readonly field: NeededField
@@ -26,11 +26,24 @@ const MAX_NAMED = 8
 
 /** Refuses a history that lacks a field on which its verdict rests. */
 export function absentFieldError({ field, unknown, line, isNull }: AbsentField, file: string): BadHistory {
+  if (field === 'facts') return absentFenceError(unknown, line, file)
   const absent = `the field "${field}" is ${isNull ? 'null in every response' : 'absent'}`
   if (unknown.length === 0) return new BadHistory(line, `${absent}: ${REMEDIES[field]}`, file)
-  const names = unknown.slice(0, MAX_NAMED).map((name) => JSON.stringify(name))
-  const [are, one] = names.length === 1 ? ['is not a known field', 'it'] : ['are not known fields', 'one of them']
+  const { subject, one, all } = wordsFor(unknown)
   const rename = `If ${one} means "${field}", rename it${field === 'time' ? ', and count in nanoseconds' : ''}`
-  const otherwise = isNull || field === 'time' ? `remove ${names.length === 1 ? 'it' : 'them'}` : REMEDIES[field]
-  return new BadHistory(line, `${absent}, and ${names.join(', ')} ${are}. ${rename}. Otherwise ${otherwise}`, file)
+  const otherwise = isNull || field === 'time' ? `remove ${all}` : REMEDIES[field]
+  return new BadHistory(line, `${absent}, and ${subject}. ${rename}. Otherwise ${otherwise}`, file)
+}
+
+function absentFenceError(unknown: readonly string[], line: number, file: string): BadHistory {
+  const { subject, one, all } = wordsFor(unknown)
+  const move = `If ${one} holds the lock or the fencing token, put both into "facts", as "lock" and "token"`
+  return new BadHistory(line, `this write has no fence in "facts", and ${subject}. ${move}. Otherwise remove ${all}`, file)
+}
+
+function wordsFor(unknown: readonly string[]): Readonly<Record<'subject' | 'one' | 'all', string>> {
+  const names = unknown.slice(0, MAX_NAMED).map((name) => JSON.stringify(name))
+  return names.length === 1
+    ? { subject: `${names[0]} is not a known field`, one: 'it', all: 'it' }
+    : { subject: `${names.join(', ')} are not known fields`, one: 'one of them', all: 'them' }
 }

@@ -8,6 +8,7 @@ import type { AbsentField, NeededField } from './absent-field-error.ts'
 import type { Entry, Fields } from './field-names.ts'
 import { NullResults } from './null-results.ts'
 import { mayHoldInstant, PossibleClocks } from './possible-clocks.ts'
+import { PossibleFences } from './possible-fences.ts'
 import { type ClientField, PossibleKeys } from './possible-keys.ts'
 
 /** What a model's verdict rests on, beside the process, type and name of each operation. */
@@ -20,6 +21,8 @@ export interface FieldNeeds {
   readonly arguments: ReadonlySet<string>
   /** The operations whose `ok` has a value. */
   readonly results: ReadonlySet<string>
+  /** Set if the `facts` of a write name the lock and the fencing token under which it was made. */
+  readonly fences?: true
 }
 
 export const DEFAULT_NEEDS: FieldNeeds = {
@@ -64,6 +67,7 @@ export class StandIns {
   readonly #clocks = new PossibleClocks()
   readonly #nullResults = new NullResults()
   readonly #keys = new PossibleKeys()
+  readonly #fences = new PossibleFences()
   /** Each process's pending invocation, if it has unknown fields. It is set to null, because deleting keeps rebuilding the Map. */
   readonly #pending = new Map<number, Entry | null>()
   /** The places whose field some entry has. */
@@ -85,6 +89,7 @@ export class StandIns {
     if (absent & ARGUMENT && event.type === 'invoke') this.#firstWithoutArgument ??= line
     if (filled & ARGUMENT) this.#nullResults.addArgument(event.value)
     if (filled & RESULT) this.#nullResults.addResult(event.value)
+    if (this.#needs.fences) this.#fences.add(event, { fields, unknown, line })
     if (unknown.length > 0 || this.#pending.size > 0) this.#addUnknown(event, { fields, unknown, line }, filled, absent)
     else if (event.type === 'invoke') this.#keys.dropAll()
   }
@@ -105,7 +110,7 @@ export class StandIns {
     const clock = this.#filled & TIME ? null : this.#clocks.standIn(time !== 'order')
     if (clock !== null) return clock
     if (time === 'needed' && this.#firstWithoutTime !== undefined) return { field: 'time', unknown: [], line: this.#firstWithoutTime }
-    return hasKeysInValues ? null : this.#keys.standIn(key === 'optional')
+    return (hasKeysInValues ? null : this.#keys.standIn(key === 'optional')) ?? this.#fences.standIn
   }
 
   clientFields(): readonly ClientField[] {
