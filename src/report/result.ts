@@ -298,7 +298,7 @@ export interface Diagnosis {
 
 /** The clients' requests since the last `reset`, without the reads of checkers and the administration of the cluster. */
 export interface RequestSummary extends Partial<DueLatency> {
-  /** The requests that were sent. */
+  /** The requests that were sent, except those that had waited for less than a second when the last block ended. */
   readonly total: number
   /** The requests that succeeded, or failed because of the data, as a `cas` that found another value does. */
   readonly served: number
@@ -395,8 +395,9 @@ export interface SuiteResult {
   /** The verdicts on the whole history of the last cluster. Present if the lab has configurations or several modes, and a cluster ran. */
   readonly historyVerdicts?: readonly NamedVerdict[]
   /**
-   * Number of operations by outcome (`info` means unknown) since the last `reset`. Covers the user and the load generator, but not the
-   * reads that checkers make at the end. `conflicts` is the part of `fail` that has the code `conflict`, and is absent if none has.
+   * Number of operations by outcome (`info` means unknown), from the last `reset` to the end of the last block. Covers the user and the
+   * load generator, but not the reads that checkers make at the end. `conflicts` is the part of `fail` that has the code `conflict`, and
+   * is absent if none has.
    */
   readonly operations: { readonly ok: number; readonly fail: number; readonly info: number; readonly conflicts?: number }
   /** The most frequent error texts since the last `reset`, in that order. Those of the final reads count too. Absent if there are none. */
