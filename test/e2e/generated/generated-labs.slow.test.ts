@@ -135,6 +135,18 @@ const FOUND: Readonly<Record<string, Partial<LabPlan>>> = {
     seed: 87130,
     lastingFaults: ['cut v0 -> n3', 'disk n1 n2 fail'],
   },
+  'only a few key ranges take writes': {
+    mode: 'dynamo',
+    nodes: 5,
+    seed: 51562,
+    settings: { w: '3', 'hinted-handoff': 'off' },
+    lastingFaults: ['disk n5 full', 'link n1 | rest loss=100%'],
+  },
+  'a load without an ended request is not saved': { mode: 'nfs', nodes: 1, steps: ['load start clients=3 rate=10/s'], isSaved: true },
+  'a check cannot read its keys': { steps: ['link all | all loss=100%', 'load start rate=10/s', 'wait 1s', 'check nothing-lost'] },
+  'an early claim about the whole history is false': {
+    earlyClaim: { earlierFault: 'isolate all', change: 'heal', claim: 'available' },
+  },
   'creating a file that exists needs no disk': { mode: 'nfs', nodes: 1, lastingFaults: ['disk n1 full'] },
 }
 

@@ -29,6 +29,8 @@ const SETTLE = 'wait 4s'
 const LONG_PAUSE = 'wait 12s'
 /** Under a fault, Dynamo may serve only some keys through a node. */
 const KEYS_PER_NODE = { raft: 1, dynamo: 4 }
+/** Without fallback nodes, Dynamo may take the writes of only one of its 64 key ranges. */
+const WRITES_OF_MANY_KEYS = ['load start clients=16 keys=1000 rate=200/s mix=put:100', 'wait 3s', 'load stop', 'await all']
 const SHARED_KEYS = ['s1', 's2']
 const FIRST_VIA_CLIENT = 10
 /** The clients that were served before the lasting faults. They may know a map or a leader that a new client cannot get. */
@@ -61,8 +63,12 @@ export function writeLab(name: string, plan: LabPlan): GeneratedLab {
   return { name, plan, text: `${text.join('\n')}\n\`\`\`\n`, lines: { ...NO_LINES, ...settled, claims } }
 }
 
-/** A wildcard accepts neither a failed claim nor a refusal, so these are named. */
-const ANY_ANSWER = 'ok * OR fail * OR unknown * OR fail expected OR unknown expected OR refused: *'
+/** A wildcard accepts no failed claim, refusal or verdict of a check. These are the ones that a correct cluster may give under faults. */
+const ANY_ANSWER = [
+  'ok * OR fail * OR unknown *',
+  'fail expected OR unknown expected OR refused: *',
+  'available: invalid OR nothing-lost: unknown',
+].join(' OR ')
 
 const NO_LINES = { status: 0, puts: [], gets: [], sameKeyGets: [], balanced: [], opposites: [] }
 
@@ -123,6 +129,8 @@ function writeStepsAndFaults({ mustSucceed, attempt, recover }: Script, plan: La
     puts.push(...writesOfOldClients(2).map(attempt))
     attempt('await all')
   }
+  const hasStrictWrites = settings.quorum === 'strict' || settings['hinted-handoff'] === 'off'
+  if (hasStrictWrites) for (const command of WRITES_OF_MANY_KEYS) attempt(command)
   if (relief !== '') for (const command of ['load stop', relief]) attempt(command)
   recover()
   return { status, puts, gets, sameKeyGets, balanced, opposites }
@@ -133,19 +141,17 @@ function writeEarlyClaim({ mustSucceed, attempt, recover }: Script, plan: LabPla
   const { earlierFault, change, subject, claim, isIdle } = early
   const { write, relief } = profileOf(plan.mode)
   const load = `load start clients=2 rate=10/s${isAskedByNode(plan.mode) ? ' mix=put:50,get:50' : ''}`
-  const lasting = (time: string): string =>
-    `expect ${claim.startsWith('recovered') || claim === 'available' ? claim : `${claim} for ${time}`}`
   if (isIdle !== true) mustSucceed(load)
   if (earlierFault !== undefined) attempt(earlierFault)
   attempt(write(0))
   for (const command of [earlierFault === undefined ? 'wait 1s' : LONG_PAUSE, 'mark']) mustSucceed(command)
   if (subject !== undefined) attempt(`let x = ${subject}`)
-  // A value that comes and goes under the load may be either after the pause.
-  const before = attempt(lasting('2s'))
+  const before = attempt(`expect ${claim}${claim.startsWith('recovered') || claim === 'available' ? '' : ' for 2s'}`)
   attempt(change)
   const atOnce = attempt(`expect ${claim}`)
   mustSucceed(LONG_PAUSE)
-  const late = attempt(lasting('10ms'))
+  // A value may come and go under the load, as the number of uncommitted entries does, so one moment would not show that the claim is false.
+  const late = attempt(`expect ${claim}`)
   if (relief !== '') attempt(relief)
   if (plan.isClaimOnly) attempt('load stop')
   else recover()

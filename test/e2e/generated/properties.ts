@@ -61,6 +61,14 @@ function servesLoad({ events, history }: LabRun): boolean {
   return recent.some(({ type, client }) => type === 'ok' && client?.startsWith('l'))
 }
 
+/** Whether a write was served of the load that follows the requests through each node. */
+function takesSomeKey({ events, history }: LabRun): boolean {
+  const commands = events.filter(({ type }) => type === 'command')
+  const afterStatus = commands.slice(commands.findLastIndex(({ text }) => text === 'status'))
+  const [fromNs = 0, toNs = 0] = ['status', 'recover'].map((command) => afterStatus.find(({ text }) => text === command)?.time)
+  return history.some(({ type, f, time }) => type === 'ok' && f === 'put' && time > fromNs && time < toNs)
+}
+
 /**
  * The lab does not know which links a write of a protocol needs, and an outage that only clients have shown ends when they stop trying.
  * The reason must then say that their writes failed.
@@ -90,7 +98,8 @@ function badge(run: LabRun): string[] {
   const hasUnservedKey = lines.sameKeyGets.some((all) => all.every((line) => !succeeded(commandAt(run, line))))
   const isBalancerUseless = lines.balanced.length > 0 && balanced === 0
   const hasFailure = plan.lastingFaults.some((fault) => !fault.endsWith('slow=20ms')) || lacksCopies(status)
-  const mayServeWrites = puts > 0 || (!isAskedByNode(plan.mode) && (servesLoad(run) || (gets > 0 && namesFailedWrites(status))))
+  const mayServeWrites =
+    puts > 0 || (isAskedByNode(plan.mode) ? takesSomeKey(run) : servesLoad(run) || (gets > 0 && namesFailedWrites(status)))
   // The manual calls this case unhealthy from the faults alone, although a lone node may still serve its share of the keys.
   const isProbeOutOfReach = status.actual.includes('which answers the probe') && 2 * (gets + puts) < lines.gets.length + lines.puts.length
   // A protocol's probe asks for one key, and served clients cannot raise the health.
@@ -190,7 +199,7 @@ function outputs({ lab, suite, junit, table, events, history, checkExitCode }: L
   })
 }
 
-/** A saved session passes, with the same answers. */
+/** A saved session passes, with the same answers. After a step that `save` says it has left out, the answers may differ. */
 function savedSession({ suite, savedSuite }: LabRun): string[] {
   const save = commandsOf(suite).find(({ command }) => command.startsWith('save '))
   if (!succeeded(save)) return []
@@ -200,10 +209,11 @@ function savedSession({ suite, savedSuite }: LabRun): string[] {
   const first = inOrder(suite).slice(0, -1)
   const at = first.findIndex(({ command, actual }, index) => command !== again[index]?.command || actual !== again[index]?.actual)
   const [before, after] = [first[at], again[at]].map((each) => each && describe(each))
+  const isOmitted = at !== -1 && /Not saved: .*/s.exec(save.actual)?.[0].includes(first[at].command) === true
   // A session that has shown a violation ends by expecting it, and so passes.
   const expectsViolation = again.slice(first.length).some(({ command }) => command.startsWith('expect not '))
   return [
-    ...(at === -1 ? [] : [`${before}\nbecame ${after}`]),
+    ...(at === -1 || isOmitted ? [] : [`${before}\nbecame ${after}`]),
     ...differences({ 'the result of the saved session': [savedSuite.status, expectsViolation ? 'passed' : suite.status] }),
   ]
 }
