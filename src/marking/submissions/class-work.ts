@@ -79,8 +79,8 @@ function whyPassedOver(file: SubmissionFile, choices: ReadonlyMap<AssignedLab, S
   const rivals = [...choices].filter(([lab, counted]) => counted !== file && lab.fitOf(file) > 0)
   if (rivals.length === 0 && !isUsed)
     return [`${path} was not marked: ${file.content.ok ? 'it belongs to none of the answer keys' : file.content.why}`]
-  return rivals.map(
-    ([{ name }, counted]) =>
-      `${path} was not marked for ${name}, because ${sanitiseLine(basename(counted.path))} counts. To mark it instead, remove that file`,
-  )
+  return rivals.map(([{ name }, counted]) => {
+    const other = sanitiseLine(basename(counted.path))
+    return `${path} was not marked for ${name}, because ${other} counts. To mark it instead, remove ${other}`
+  })
 }
