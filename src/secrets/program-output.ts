@@ -3,7 +3,7 @@ import { stripVTControlCharacters } from 'node:util'
 import type { Secrets } from './secrets.ts'
 
 /** Masks the secrets, and removes whatever a terminal would interpret. */
-export function printableOutput(text: string, secrets: Secrets): string {
+export function printableOutput(text: string, secrets: Pick<Secrets, 'mask'>): string {
   return secrets.mask(
     stripVTControlCharacters(text)
       .replaceAll('\t', '  ')

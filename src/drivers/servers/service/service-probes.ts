@@ -3,6 +3,7 @@ import { get, type IncomingMessage } from 'node:http'
 import { connect } from 'node:net'
 import type { ProbeSpec } from '../../../modes/service/service-spec.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
+import { messageOf } from '../../../util/error-message.ts'
 import type { Address, ServerHost } from '../types.ts'
 import { answersWith } from './byte-exchange.ts'
 import type { ServiceTemplates } from './service-templates.ts'
@@ -11,9 +12,10 @@ export interface ProbeAnswer {
   readonly holds: boolean
   /** The standard output of the command, or the body of the HTTP response. */
   readonly output: string
+  /** What the probe got, for the message of a node that does not become ready. It may have secrets. */
+  readonly account: string
 }
 
-const NO: ProbeAnswer = { holds: false, output: '' }
 const PROBE_TIMEOUT_MS = 3_000
 /** How long an answer is reused. The lab asks every few milliseconds, and a `run` probe starts a process each time. */
 const REUSE_MS: Readonly<Record<ProbeSpec['kind'], number>> = { tcp: 0, exchange: 50, http: 50, run: 250 }
@@ -41,7 +43,7 @@ export class ServiceProbes {
     const attempts = this.#attempts.get(id) ?? new Map<ProbeSpec, Attempt>()
     const last = attempts.get(probe)
     if (last !== undefined && performance.now() < last.expiresAtMs) return last.answer
-    const attempt = { answer: this.#run(probe, id).catch(() => NO), expiresAtMs: Number.POSITIVE_INFINITY }
+    const attempt = { answer: this.#run(probe, id).catch(failedAnswer), expiresAtMs: Number.POSITIVE_INFINITY }
     void attempt.answer.then(() => {
       attempt.expiresAtMs = performance.now() + REUSE_MS[probe.kind]
     })
@@ -64,20 +66,29 @@ export class ServiceProbes {
     if (probe.kind === 'exchange') {
       const [send, contains] = [this.#templates.bytes(probe.send, id), this.#templates.bytes(probe.contains, id)]
       const exchange = { send, contains, localAddress: probeSource, timeoutMs: PROBE_TIMEOUT_MS }
-      return { holds: await answersWith(this.#host.real(id, probe.port), exchange), output: '' }
+      const holds = await answersWith(this.#host.real(id, probe.port), exchange)
+      return { holds, output: '', account: `the expected bytes ${holds ? 'came' : 'did not come'}` }
     }
     if (probe.kind === 'http') return fetchPage(this.#templates.text(probe.url, id), this.#templates.text(probe.contains, id), probeSource)
     const command = this.#templates.nodeCommand(probe.command, id)
-    const { code, stdout } = await this.#host.run(id, command, { isQuery: true, timeoutMs: PROBE_TIMEOUT_MS })
-    return { holds: code === 0, output: stdout }
+    const { code, stdout, output } = await this.#host.run(id, command, { isQuery: true, timeoutMs: PROBE_TIMEOUT_MS })
+    return { holds: code === 0, output: stdout, account: withOutput(code === null ? 'no exit code' : `exit code ${code}`, output) }
   }
+}
+
+function withOutput(outcome: string, output: string): string {
+  return output.trim() === '' ? outcome : `${outcome}: ${output.trim()}`
+}
+
+function failedAnswer(error: unknown): ProbeAnswer {
+  return { holds: false, output: '', account: messageOf(error) }
 }
 
 function acceptsConnection({ host, port }: Address, localAddress: string): Promise<ProbeAnswer> {
   return new Promise((resolve) => {
     const finish = (holds: boolean): void => {
       socket.destroy()
-      resolve({ holds, output: '' })
+      resolve({ holds, output: '', account: `port ${port} is ${holds ? 'open' : 'closed'}` })
     }
     const socket = connect({ host, port, localAddress, timeout: PROBE_TIMEOUT_MS }, () => finish(true))
     socket.on('error', () => finish(false)).on('timeout', () => finish(false))
@@ -94,5 +105,7 @@ async function fetchPage(url: string, expectedText: string, localAddress: string
     if (output.length > MAX_BODY_LENGTH) break
   }
   const { statusCode = 0 } = response
-  return { holds: statusCode >= 200 && statusCode < 300 && output.includes(expectedText), output }
+  const isSuccess = statusCode >= 200 && statusCode < 300
+  const lacking = isSuccess && !output.includes(expectedText) ? ` without "${expectedText}"` : ''
+  return { holds: isSuccess && lacking === '', output, account: withOutput(`status ${statusCode}${lacking}`, output) }
 }

@@ -16,7 +16,9 @@ import { assert } from '../../../protocol/assert.ts'
 import { isUserClient } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { passedNames } from '../../../protocol/program-environment.ts'
+import { printableOutput } from '../../../secrets/program-output.ts'
 import { placeholdersIn } from '../../../util/placeholders.ts'
+import { ellipsize } from '../../../util/text-width.ts'
 import { switchover } from '../switchover.ts'
 import type { ClientContext, Command, MemberStatus, Outcome, ServerHost, ServerSystem, Session } from '../types.ts'
 import { ClientPool } from './client-pool.ts'
@@ -29,6 +31,8 @@ import { ServiceTemplates } from './service-templates.ts'
 const FIRST_LEADER_WAIT_MS = 5_000
 /** Each move of a client may cost it a new connection. */
 const REQUESTS_PER_NODE = 4
+/** A probe may get a whole page, which would fill the screen. */
+const MAX_ACCOUNT_CELLS = 200
 
 export function createServiceSystem(host: ServerHost): ServerSystem {
   const { source } = host.mode
@@ -169,9 +173,12 @@ export function createServiceSystem(host: ServerHost): ServerSystem {
     },
 
     async isReady(id, { isClusterStart }) {
-      if ((await probes.ask(templates.roleOf(id).ready, id)).holds) return true
+      const { holds, account } = await probes.ask(templates.roleOf(id).ready, id)
+      if (holds) return true
       // The ready probe may need a quorum, which a node that restarts during a fault cannot have. An open client port is enough then.
-      return !isClusterStart && (await probes.acceptsClients(id)).holds
+      if (!isClusterStart && (await probes.acceptsClients(id)).holds) return true
+      const line = printableOutput(account, host.secrets).replace(/\s+/g, ' ')
+      throw new Error(`ready probe: ${ellipsize(line, MAX_ACCOUNT_CELLS)}`)
     },
 
     async bootstrap() {
