@@ -22,7 +22,7 @@ const CALM: SeenCluster = {
   impairedLinks: [],
 }
 
-type Given = readonly [text: string, seen?: Partial<SeenCluster>, lengthMs?: number]
+type Given = readonly [text: string, seen?: Partial<SeenCluster> | 'in a lab file', lengthMs?: number]
 
 function cutOff(leader: string, ...unreachable: string[]): Partial<SeenCluster> {
   return { leader, unreachable, hasFaults: true, isHealthy: false }
@@ -39,7 +39,7 @@ function saved(given: readonly Given[], end?: Partial<SessionEnd>): string[] {
     startMs: i * 100,
     endMs: i * 100 + lengthMs,
     printed: { answer: { status: 'ok' as const, value: 'v' }, lines: ['v'] },
-    seen: { ...CALM, ...seen },
+    seen: seen === 'in a lab file' ? undefined : { ...CALM, ...seen },
   }))
   const traffic = { reportedMs: Number.NEGATIVE_INFINITY, usedMs: new Map() }
   const calmEnd = {
@@ -124,6 +124,12 @@ it('says that a load fails, if it was never served', () => {
   expect(saved([...given, ['load stop', failing]])).toEqual(['load start', 'expect unserved-ops > 0 within 30s', 'put a v', 'load stop'])
   expect(saved([...given, ['load stop', { loadOutcome: 'served' }]])).toEqual(['load start', 'put a v', 'load stop'])
   expect(saved([['load start'], ['put a v', { ...failing, loadOutcome: 'pending' }]])[0]).toMatch(/^# Not saved: load start/)
+})
+
+it.each(['failed', 'pending'] as const)('saves the load of a lab file as it was written, although it is %s at the end', (loadOutcome) => {
+  const lines = ['load start', 'load stop', 'mark']
+  const given = lines.map((text): Given => [text, 'in a lab file'])
+  expect(saved(given, { seen: { ...CALM, loadOutcome } })).toEqual(lines)
 })
 
 it('takes the first leader for the leader of the time before it was seen', () => {

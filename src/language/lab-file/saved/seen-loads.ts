@@ -10,12 +10,14 @@ export interface SeenLoad {
   readonly firstFailure: number | null
 }
 
+/** Leaves out the loads that a lab file started, which are saved as its author wrote them. */
 export function loadsOf(steps: readonly SavedStep[], end: SessionEnd | undefined): readonly SeenLoad[] {
   const states = [...steps.map(({ entry }) => entry.seen), ...(end === undefined ? [] : [end.seen])]
   const starts = steps.flatMap(({ entry, command }, i) =>
     command.name === 'load' && command.change.kind === 'start' && entry.printed?.answer.status !== 'refused' ? [i] : [],
   )
-  return starts.map((start, n) => {
+  return starts.flatMap((start, n) => {
+    if (states[start] === undefined) return []
     const next = starts[n + 1] ?? steps.length
     const during = states.slice(start + 1, next + 1)
     const last = during.at(-1)
