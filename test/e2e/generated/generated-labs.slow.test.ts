@@ -142,7 +142,23 @@ const FOUND: Readonly<Record<string, Partial<LabPlan>>> = {
     settings: { w: '3', 'hinted-handoff': 'off' },
     lastingFaults: ['disk n5 full', 'link n1 | rest loss=100%'],
   },
-  'a load without an ended request is not saved': { mode: 'nfs', nodes: 1, steps: ['load start clients=3 rate=10/s'], isSaved: true },
+  "a lab file's load is saved although none of its requests has ended": {
+    mode: 'nfs',
+    nodes: 1,
+    steps: ['load start clients=3 rate=10/s'],
+    isSaved: true,
+  },
+  "a lab file's load fails before a mark": {
+    steps: ['isolate all', 'load start rate=10/s', 'wait 4s'],
+    earlyClaim: { change: 'kill n1', claim: 'not unhealthy', isIdle: true },
+    isSaved: true,
+  },
+  'appends fail only once the chunks have been copied to a server that is cut off': {
+    mode: 'gfs',
+    nodes: 4,
+    seed: 35439,
+    lastingFaults: ['disk n4 full', 'partition n1 n2 n4 | rest'],
+  },
   'a check cannot read its keys': { steps: ['link all | all loss=100%', 'load start rate=10/s', 'wait 1s', 'check nothing-lost'] },
   'an early claim about the whole history is false': {
     earlyClaim: { earlierFault: 'isolate all', change: 'heal', claim: 'available' },

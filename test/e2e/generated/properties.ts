@@ -77,6 +77,17 @@ function namesFailedWrites({ actual }: CommandResult): boolean {
   return /^observed .*the latest [\w ]*(writes|requests)[\w ]* failed/.test(actual)
 }
 
+/**
+ * A protocol can enter an outage by itself after its last served write, as when GFS copies each chunk to a server that is cut off.
+ * Only the next writes can show that, and the health must then follow them.
+ */
+function learnsOfOutage({ events, history }: LabRun): boolean {
+  const statusNs = events.findLast((event) => event.type === 'command' && event.text === 'status')?.time ?? 0
+  const latest = history.findLast(({ type, time }) => type !== 'invoke' && time <= statusNs)
+  const next = events.find(({ type, which, time }) => type === 'health' && which === 'observed' && time > statusNs)
+  return latest?.type === 'ok' && next?.state === 'unhealthy'
+}
+
 /** Writes that all timed out show an outage. If it ends while no client tries, the lab cannot know that for some seconds. */
 function followsOutage({ events, history }: LabRun): boolean {
   const statusNs = events.findLast((event) => event.type === 'command' && event.text === 'status')?.time ?? 0
@@ -99,7 +110,8 @@ function badge(run: LabRun): string[] {
   const isBalancerUseless = lines.balanced.length > 0 && balanced === 0
   const hasFailure = plan.lastingFaults.some((fault) => !fault.endsWith('slow=20ms')) || lacksCopies(status)
   const mayServeWrites =
-    puts > 0 || (isAskedByNode(plan.mode) ? takesSomeKey(run) : servesLoad(run) || (gets > 0 && namesFailedWrites(status)))
+    puts > 0 ||
+    (isAskedByNode(plan.mode) ? takesSomeKey(run) : servesLoad(run) || (gets > 0 && (namesFailedWrites(status) || learnsOfOutage(run))))
   // The manual calls this case unhealthy from the faults alone, although a lone node may still serve its share of the keys.
   const isProbeOutOfReach = status.actual.includes('which answers the probe') && 2 * (gets + puts) < lines.gets.length + lines.puts.length
   // A protocol's probe asks for one key, and served clients cannot raise the health.
@@ -199,7 +211,7 @@ function outputs({ lab, suite, junit, table, events, history, checkExitCode }: L
   })
 }
 
-/** A saved session passes, with the same answers. After a step that `save` says it has left out, the answers may differ. */
+/** A saved session passes, with the same answers. */
 function savedSession({ suite, savedSuite }: LabRun): string[] {
   const save = commandsOf(suite).find(({ command }) => command.startsWith('save '))
   if (!succeeded(save)) return []
@@ -209,11 +221,10 @@ function savedSession({ suite, savedSuite }: LabRun): string[] {
   const first = inOrder(suite).slice(0, -1)
   const at = first.findIndex(({ command, actual }, index) => command !== again[index]?.command || actual !== again[index]?.actual)
   const [before, after] = [first[at], again[at]].map((each) => each && describe(each))
-  const isOmitted = at !== -1 && /Not saved: .*/s.exec(save.actual)?.[0].includes(first[at].command) === true
   // A session that has shown a violation ends by expecting it, and so passes.
   const expectsViolation = again.slice(first.length).some(({ command }) => command.startsWith('expect not '))
   return [
-    ...(at === -1 || isOmitted ? [] : [`${before}\nbecame ${after}`]),
+    ...(at === -1 ? [] : [`${before}\nbecame ${after}`]),
     ...differences({ 'the result of the saved session': [savedSuite.status, expectsViolation ? 'passed' : suite.status] }),
   ]
 }
