@@ -67,6 +67,6 @@ describe.runIf(process.platform === 'linux')('actions-recover', () => {
     const { code, err, suite } = await splitbrain('chaos --mode ./service.yaml --seed 1 --rounds 1 --faults kill')
     const failed = suite.checks.filter(({ passed }) => !passed).map(({ name, kind }) => [name, kind])
     expect([code, failed], err).toEqual([1, [['actions-recover', 'tidy']]])
-    expect(readFileSync(resolve(dir, suite.folder, 'bug-report.md'), 'utf8')).toContain('code 1: locked')
+    expect(readFileSync(resolve(dir, suite.folder, 'bug-report.md'), 'utf8')).toContain('code 1: ‹locked›')
   })
 })

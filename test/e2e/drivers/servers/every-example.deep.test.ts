@@ -29,7 +29,8 @@ function writeAndRead({ check }) {
 }
 
 function operatorCommands({ actions = {}, leave }) {
-  const acts = Object.keys(actions).map((name) => `act n1 ${name} other=n2 number=1 key=city`)
+  // An action may cause an election, during which the next one would fail.
+  const acts = Object.keys(actions).flatMap((name) => [`act n1 ${name} other=n2 number=1 key=city`, 'expect healthy within 60s for 2s'])
   return leave === undefined ? acts : [...acts, 'leave n3', 'join n3']
 }
 

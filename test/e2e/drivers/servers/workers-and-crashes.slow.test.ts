@@ -91,7 +91,7 @@ describe.runIf(process.platform === 'linux').concurrent('an application', () => 
       WRITE,
     ])
     expect([code, suite.incidents], out).toMatchObject([1, [{ lastFault: 'isolate a1', explained: null }]])
-    expect(out.match(/^ *Node\.js v/gm), out).toHaveLength(1)
+    expect(out.match(/^ *‹ Node\.js v/gm), out).toHaveLength(1)
   })
 })
 
@@ -129,7 +129,7 @@ describe.runIf(process.platform === 'linux').concurrent('an application with sev
 
   it('fails by the crash of a background process', DEEP, async () => {
     const { code, out, suite } = await runLab({ start: 'node worker.mjs & node app.mjs' }, [WRITE, ...CRASH_WORKER])
-    const incidents = [{ text: expect.stringMatching(/exit code 1.*"Error: no job"/) }]
+    const incidents = [{ text: expect.stringMatching(/exit code 1.*‹Error: no job›/) }]
     expect([code, suite.crashes, suite.incidents, suite.warnings], out).toMatchObject([1, 1, incidents, undefined])
   })
 })
