@@ -57,13 +57,13 @@ export async function checkEndingCluster(
   session.elections = elections
   if (signal.aborted) return []
   warnIfFaultUnjudged(lab)
-  return [...checks, ...(await unreportedViolations(lab, checks))]
+  return [...checks, ...(await unreportedViolations(lab, labRun, checks))]
 }
 
 /** Returns the violations that the lab has proved on this cluster, and that none of the `checks` reports. */
-export async function unreportedViolations(lab: Lab, checks: readonly CheckResult[]): Promise<readonly CheckResult[]> {
+export async function unreportedViolations(lab: Lab, labRun: LabRun, checks: readonly CheckResult[]): Promise<readonly CheckResult[]> {
   const isReported = checks.some(({ passed, verdict }) => !passed && verdict === 'invalid')
-  if (isReported || intendsBrokenRules(lab)) return takeRefutedClaims(lab)
+  if (isReported || intendsBrokenRules(lab, labRun)) return takeRefutedClaims(lab)
   const isUnchecked = (name: string): boolean => !checks.some((check) => check.name === name)
   const violations = [
     ...(isUnchecked(INVARIANTS_CHECK) ? await brokenInvariants(lab) : []),
@@ -94,8 +94,8 @@ async function brokenLiveCheck({ run }: Lab): Promise<CheckResult[]> {
 }
 
 /** The mode's rules exist to keep its guarantees, so a lab that breaks one of those on purpose may break the rules too. */
-function intendsBrokenRules({ run: { mode, options }, session, services }: Lab): boolean {
+function intendsBrokenRules({ run: { mode, options }, session, services }: Lab, { isSavedAttack }: LabRun): boolean {
   // A student does not choose the settings that let a rule break, and is judged by the checks of the key.
-  if (options.isChallenge || services.isMarking === true) return true
+  if (options.isChallenge || isSavedAttack || services.isMarking === true) return true
   return [INVARIANTS_CHECK, ...finalChecksOf(mode)].some((name) => session.statedViolations.has(name))
 }

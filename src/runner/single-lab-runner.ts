@@ -224,7 +224,7 @@ class SuiteRunner {
       if (this.#shouldContinue && !lab.resetting) await judgeUnderFaults(lab, signal)
       if (!lab.resetting && !signal.aborted) {
         const finalChecks = await this.#runFinalChecks(lab)
-        if (!signal.aborted) checks = [...finalChecks, ...(await unreportedViolations(lab, finalChecks))]
+        if (!signal.aborted) checks = [...finalChecks, ...(await unreportedViolations(lab, labRun, finalChecks))]
         // Not every final check has an event.
         if (checks.some(({ verdict }) => verdict === 'invalid')) lab.run.keepSettingsForShrinking()
         if (source.lab.checks) this.#outOfScope.push(...outOfScopeOf(lab.run))

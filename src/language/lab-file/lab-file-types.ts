@@ -59,6 +59,8 @@ export interface LabRun {
   readonly excusesBug?: false
   readonly parts: readonly LabPart[]
   readonly challenge?: Challenge
+  /** Set for an attack that was saved from a challenge. As in the challenge, only its goal is judged. */
+  readonly isSavedAttack?: true
 }
 
 /** The content of the block `lab challenge`. */

@@ -90,6 +90,16 @@ const ATTACKS_FOR_ANY_TIMING = {
   'challenges/committed-and-gone': ['partition n1 | n2 n3', 'partition n1 n2 | n3', 'wait 1s', 'partition n1 | n2 n3'],
 }
 
+// The first goal holds only through a count from before the last fault, and the second attack also violates linearizability.
+test.for(['challenges/lost-cart', 'challenges/sold-twice'])('only the goal judges the saved attack on %s', (name) =>
+  withChallenge(name, async ({ type, baseDir }) => {
+    const [first, ...others] = levels.find((level) => level.name === name).solution
+    await type(first, `save ${baseDir}/begun.md`, ...others, `save ${baseDir}/won.md`)
+    const { out } = await runBuilt(['run', 'begun.md', 'won.md', '--simulated', '--json', '-'], '', baseDir)
+    expect(JSON.parse(out).suites.map(({ status }) => status)).toEqual(['failed', 'passed'])
+  }),
+)
+
 // The simulated timings show in every run what real processes would show only by chance.
 test.for(levels)('the saved solution of $name wins with six timings and on real processes', { tags: 'deep' }, ({ name, solution }) =>
   withChallenge(name, async ({ type, baseDir }) => {
