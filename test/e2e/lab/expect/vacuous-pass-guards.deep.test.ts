@@ -71,7 +71,8 @@ test('termination: a healthy end is valid, and damage caused by the lab itself i
 })
 
 test('a fault scheduled with after does not fire during the termination check', async () => {
-  const { suite } = await run({ 'late.md': labText(block('Write', [PUT, '> after 100ms kill all'])) })
+  // The fault that never strikes gets a warning.
+  const { suite } = await run({ 'late.md': labText(block('Write', [PUT, '> after 100ms kill all']), 'strict: false') })
   expect(termination(suite())).toMatchObject({
     verdict: 'valid',
     why: expect.stringMatching(/^(cancelled 1 scheduled fault|restarted n1); healthy$/),
