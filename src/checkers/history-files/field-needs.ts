@@ -1,5 +1,6 @@
 /** The fields of a history file on which each model's verdict rests. */
 import { DEFAULT_NEEDS, type FieldNeeds, ORDER_ONLY } from '../../history/formats/fields/stand-ins.ts'
+import { operationsOf } from '../../models/operations.ts'
 
 const KEYED: FieldNeeds = { ...DEFAULT_NEEDS, key: 'needed' }
 const KEYED_WITH_UPDATES: FieldNeeds = { ...KEYED, results: new Set([...DEFAULT_NEEDS.results, 'add', 'mul', 'append']) }
@@ -12,7 +13,7 @@ const NEEDS_BY_MODEL: Readonly<Record<string, FieldNeeds>> = {
   sessions: KEYED,
   staleness: { ...KEYED, time: 'durations' },
   watches: KEYED,
-  locks: { ...KEYED, time: 'durations', arguments: new Set(['lock', 'renew']), fences: true },
+  locks: { ...KEYED, time: 'durations', arguments: new Set(['lock', 'renew']), lockOperations: operationsOf('locks') },
   'at-least-once': {
     ...DEFAULT_NEEDS,
     arguments: new Set(['enqueue', 'push']),

@@ -3,10 +3,10 @@ import type { DraftEvent } from '../normalization/event-order.ts'
 import type { AbsentField } from './absent-field-error.ts'
 import { type Entry, isFields } from './field-names.ts'
 
-const LOCK_OPERATIONS: ReadonlySet<string> = new Set(['lock', 'renew', 'unlock', 'holder'])
 const READS: ReadonlySet<string> = new Set(['read', 'get'])
 
 export class PossibleFences {
+  readonly #lockOperations: readonly string[]
   readonly #lockNames = new Set<unknown>()
   /** The candidates in each process's pending invocation, if it has any. */
   readonly #pending = new Map<number, readonly string[]>()
@@ -15,6 +15,10 @@ export class PossibleFences {
   /** The candidates of writes that state no token, each with its first line. */
   readonly #insteadOfToken = new Map<string, number>()
 
+  constructor(lockOperations: readonly string[]) {
+    this.#lockOperations = lockOperations
+  }
+
   get standIn(): AbsentField | null {
     const unknown = [...this.#insteadOfToken.keys()].filter((name) => !this.#besideToken.has(name))
     const line = unknown[0] === undefined ? undefined : this.#insteadOfToken.get(unknown[0])
@@ -22,7 +26,8 @@ export class PossibleFences {
   }
 
   add({ process, type, f, key, facts }: DraftEvent, entry: Entry): void {
-    if (LOCK_OPERATIONS.has(f)) this.#lockNames.add(key)
+    const isOfLock = this.#lockOperations.includes(f)
+    if (isOfLock) this.#lockNames.add(key)
     const own = this.#candidatesOf(entry)
     if (type === 'invoke') {
       if (own.length > 0) this.#pending.set(process, own)
@@ -31,7 +36,7 @@ export class PossibleFences {
     const candidates = [...(this.#pending.get(process) ?? []), ...own]
     this.#pending.delete(process)
     if (type !== 'ok' || READS.has(f)) return
-    const statesToken = LOCK_OPERATIONS.has(f) || facts?.lock !== undefined || facts?.token !== undefined
+    const statesToken = isOfLock || facts?.lock !== undefined || facts?.token !== undefined
     for (const name of candidates) {
       if (statesToken) this.#besideToken.add(name)
       else if (!this.#insteadOfToken.has(name)) this.#insteadOfToken.set(name, entry.line)

@@ -21,8 +21,8 @@ export interface FieldNeeds {
   readonly arguments: ReadonlySet<string>
   /** The operations whose `ok` has a value. */
   readonly results: ReadonlySet<string>
-  /** Set if the `facts` of a write name the lock and the fencing token under which it was made. */
-  readonly fences?: true
+  /** Set by a model of locks. The `facts` of any other write may then name a lock and a fencing token. */
+  readonly lockOperations?: readonly string[]
 }
 
 export const DEFAULT_NEEDS: FieldNeeds = {
@@ -67,7 +67,7 @@ export class StandIns {
   readonly #clocks = new PossibleClocks()
   readonly #nullResults = new NullResults()
   readonly #keys = new PossibleKeys()
-  readonly #fences = new PossibleFences()
+  readonly #fences: PossibleFences | null
   /** Each process's pending invocation, if it has unknown fields. It is set to null, because deleting keeps rebuilding the Map. */
   readonly #pending = new Map<number, Entry | null>()
   /** The places whose field some entry has. */
@@ -77,6 +77,7 @@ export class StandIns {
 
   constructor(needs: FieldNeeds) {
     this.#needs = needs
+    this.#fences = needs.lockOperations === undefined ? null : new PossibleFences(needs.lockOperations)
   }
 
   add(event: DraftEvent, fields: Fields, unknown: readonly string[], line: number): void {
@@ -89,7 +90,7 @@ export class StandIns {
     if (absent & ARGUMENT && event.type === 'invoke') this.#firstWithoutArgument ??= line
     if (filled & ARGUMENT) this.#nullResults.addArgument(event.value)
     if (filled & RESULT) this.#nullResults.addResult(event.value)
-    if (this.#needs.fences) this.#fences.add(event, { fields, unknown, line })
+    this.#fences?.add(event, { fields, unknown, line })
     if (unknown.length > 0 || this.#pending.size > 0) this.#addUnknown(event, { fields, unknown, line }, filled, absent)
     else if (event.type === 'invoke') this.#keys.dropAll()
   }
@@ -110,7 +111,7 @@ export class StandIns {
     const clock = this.#filled & TIME ? null : this.#clocks.standIn(time !== 'order')
     if (clock !== null) return clock
     if (time === 'needed' && this.#firstWithoutTime !== undefined) return { field: 'time', unknown: [], line: this.#firstWithoutTime }
-    return (hasKeysInValues ? null : this.#keys.standIn(key === 'optional')) ?? this.#fences.standIn
+    return (hasKeysInValues ? null : this.#keys.standIn(key === 'optional')) ?? this.#fences?.standIn ?? null
   }
 
   clientFields(): readonly ClientField[] {
