@@ -13,7 +13,7 @@ export interface ProbeAnswer {
   /** The standard output of the command, or the body of the HTTP response. */
   readonly output: string
   /** What the probe got, for the message of a node that does not become ready. It may have secrets. */
-  readonly account: string
+  readonly description: string
 }
 
 const PROBE_TIMEOUT_MS = 3_000
@@ -67,12 +67,12 @@ export class ServiceProbes {
       const [send, contains] = [this.#templates.bytes(probe.send, id), this.#templates.bytes(probe.contains, id)]
       const exchange = { send, contains, localAddress: probeSource, timeoutMs: PROBE_TIMEOUT_MS }
       const holds = await answersWith(this.#host.real(id, probe.port), exchange)
-      return { holds, output: '', account: `the expected bytes ${holds ? 'came' : 'did not come'}` }
+      return { holds, output: '', description: `the expected bytes ${holds ? 'came' : 'did not come'}` }
     }
     if (probe.kind === 'http') return fetchPage(this.#templates.text(probe.url, id), this.#templates.text(probe.contains, id), probeSource)
     const command = this.#templates.nodeCommand(probe.command, id)
     const { code, stdout, output } = await this.#host.run(id, command, { isQuery: true, timeoutMs: PROBE_TIMEOUT_MS })
-    return { holds: code === 0, output: stdout, account: withOutput(code === null ? 'no exit code' : `exit code ${code}`, output) }
+    return { holds: code === 0, output: stdout, description: withOutput(code === null ? 'no exit code' : `exit code ${code}`, output) }
   }
 }
 
@@ -81,14 +81,14 @@ function withOutput(outcome: string, output: string): string {
 }
 
 function failedAnswer(error: unknown): ProbeAnswer {
-  return { holds: false, output: '', account: messageOf(error) }
+  return { holds: false, output: '', description: messageOf(error) }
 }
 
 function acceptsConnection({ host, port }: Address, localAddress: string): Promise<ProbeAnswer> {
   return new Promise((resolve) => {
     const finish = (holds: boolean): void => {
       socket.destroy()
-      resolve({ holds, output: '', account: `port ${port} is ${holds ? 'open' : 'closed'}` })
+      resolve({ holds, output: '', description: `port ${port} is ${holds ? 'open' : 'closed'}` })
     }
     const socket = connect({ host, port, localAddress, timeout: PROBE_TIMEOUT_MS }, () => finish(true))
     socket.on('error', () => finish(false)).on('timeout', () => finish(false))
@@ -107,5 +107,5 @@ async function fetchPage(url: string, expectedText: string, localAddress: string
   const { statusCode = 0 } = response
   const isSuccess = statusCode >= 200 && statusCode < 300
   const lacking = isSuccess && !output.includes(expectedText) ? ` without "${expectedText}"` : ''
-  return { holds: isSuccess && lacking === '', output, account: withOutput(`status ${statusCode}${lacking}`, output) }
+  return { holds: isSuccess && lacking === '', output, description: withOutput(`status ${statusCode}${lacking}`, output) }
 }

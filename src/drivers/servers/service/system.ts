@@ -32,7 +32,7 @@ const FIRST_LEADER_WAIT_MS = 5_000
 /** Each move of a client may cost it a new connection. */
 const REQUESTS_PER_NODE = 4
 /** A probe may get a whole page, which would fill the screen. */
-const MAX_ACCOUNT_CELLS = 200
+const MAX_DESCRIPTION_CELLS = 200
 
 export function createServiceSystem(host: ServerHost): ServerSystem {
   const { source } = host.mode
@@ -173,12 +173,12 @@ export function createServiceSystem(host: ServerHost): ServerSystem {
     },
 
     async isReady(id, { isClusterStart }) {
-      const { holds, account } = await probes.ask(templates.roleOf(id).ready, id)
+      const { holds, description } = await probes.ask(templates.roleOf(id).ready, id)
       if (holds) return true
       // The ready probe may need a quorum, which a node that restarts during a fault cannot have. An open client port is enough then.
       if (!isClusterStart && (await probes.acceptsClients(id)).holds) return true
-      const line = printableOutput(account, host.secrets).replace(/\s+/g, ' ')
-      throw new Error(`ready probe: ${ellipsize(line, MAX_ACCOUNT_CELLS)}`)
+      const line = printableOutput(description, host.secrets).replace(/\s+/g, ' ')
+      throw new Error(`ready probe: ${ellipsize(line, MAX_DESCRIPTION_CELLS)}`)
     },
 
     async bootstrap() {
