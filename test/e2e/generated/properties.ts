@@ -61,8 +61,8 @@ function servesLoad({ events, history }: LabRun): boolean {
   return recent.some(({ type, client }) => type === 'ok' && client?.startsWith('l'))
 }
 
-/** Whether a write was served of the load that follows the requests through each node. */
-function takesSomeKey({ events, history }: LabRun): boolean {
+/** Whether any put succeeded between `status` and the next `recover`, also one of the load with many keys. */
+function servesWriteAfterStatus({ events, history }: LabRun): boolean {
   const commands = events.filter(({ type }) => type === 'command')
   const afterStatus = commands.slice(commands.findLastIndex(({ text }) => text === 'status'))
   const [fromNs = 0, toNs = 0] = ['status', 'recover'].map((command) => afterStatus.find(({ text }) => text === command)?.time)
@@ -81,7 +81,7 @@ function namesFailedWrites({ actual }: CommandResult): boolean {
  * A protocol can enter an outage by itself after its last served write, as when GFS copies each chunk to a server that is cut off.
  * Only the next writes can show that, and the health must then follow them.
  */
-function learnsOfOutage({ events, history }: LabRun): boolean {
+function turnsUnhealthyAfterStatus({ events, history }: LabRun): boolean {
   const statusNs = events.findLast((event) => event.type === 'command' && event.text === 'status')?.time ?? 0
   const latest = history.findLast(({ type, time }) => type !== 'invoke' && time <= statusNs)
   const next = events.find(({ type, which, time }) => type === 'health' && which === 'observed' && time > statusNs)
@@ -111,7 +111,9 @@ function badge(run: LabRun): string[] {
   const hasFailure = plan.lastingFaults.some((fault) => !fault.endsWith('slow=20ms')) || lacksCopies(status)
   const mayServeWrites =
     puts > 0 ||
-    (isAskedByNode(plan.mode) ? takesSomeKey(run) : servesLoad(run) || (gets > 0 && (namesFailedWrites(status) || learnsOfOutage(run))))
+    (isAskedByNode(plan.mode)
+      ? servesWriteAfterStatus(run)
+      : servesLoad(run) || (gets > 0 && (namesFailedWrites(status) || turnsUnhealthyAfterStatus(run))))
   // The manual calls this case unhealthy from the faults alone, although a lone node may still serve its share of the keys.
   const isProbeOutOfReach = status.actual.includes('which answers the probe') && 2 * (gets + puts) < lines.gets.length + lines.puts.length
   // A protocol's probe asks for one key, and served clients cannot raise the health.
