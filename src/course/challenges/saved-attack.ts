@@ -24,7 +24,7 @@ export function savedAttackOf(game: GameState, cluster: AttackedCluster): string
   const { challenge, moves, tries } = game
   const pause = `> wait ${formatDuration(challenge.pauseMs)} ${PAUSE_COMMENT}`
   const attackMs = moves.reduce((sum, { answer }) => sum + (answer?.ms ?? 0) + challenge.pauseMs, 0)
-  const settings = [...cluster.settings, { name: 'checks', value: 'none' }]
+  const settings = [...cluster.settings, { name: 'checks', value: 'none' }, { name: 'saved-attack', value: 'true' }]
   const asked = hasSeenSolution(game) ? [`> ${ASKED_COMMENT}solution`] : []
   const sections = [
     frontMatter({ ...cluster, settings }, DEFAULT_LIMIT_MS / 2 + 2 * attackMs),

@@ -12,16 +12,8 @@ const ROUND_BLOCKS: Readonly<Record<string, string>> = {
   'lab check repair': 'The repaired system still serves',
 }
 
-const ATTACK_HEADS = Object.keys(ROUND_BLOCKS).filter((head) => head.endsWith('attack'))
-
 export function withChallengeHeading(block: LabBlock): LabBlock {
   return { ...block, heading: ROUND_BLOCKS[headOf(block)] ?? 'The set-up' }
-}
-
-/** Whether the blocks are those that `save` writes for an attack: the set-up, the moves and the goal. */
-export function hasBlocksOfAttack(parts: readonly LabPart[]): boolean {
-  const heads = parts.flatMap((part) => (part.kind === 'lab' && part.role.kind !== 'steps' ? headOf(part) : []))
-  return heads.length === ATTACK_HEADS.length && heads.every((head, at) => head === ATTACK_HEADS[at])
 }
 
 /** Returns undefined if the blocks are not those of a challenge. */
@@ -31,7 +23,7 @@ export function challengeOf(rules: ChallengeRules, parts: readonly LabPart[], re
   const firstRound = blocks.findIndex(({ role }) => role.kind !== 'steps')
   const setup = firstRound < 0 ? blocks : blocks.slice(0, firstRound)
   const rounds = blocks.slice(setup.length)
-  const wanted = rules.repairs.length > 0 ? Object.keys(ROUND_BLOCKS) : ATTACK_HEADS
+  const wanted = Object.keys(ROUND_BLOCKS).filter((head) => rules.repairs.length > 0 || head.endsWith('attack'))
   const misplaced = rounds.find((block, at) => headOf(block) !== wanted[at])
   const [attack, check, repair, service] = rounds
   if (misplaced !== undefined || rounds.length < wanted.length || attack === undefined || check === undefined) {

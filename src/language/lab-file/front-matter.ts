@@ -40,6 +40,7 @@ export interface FrontMatter {
   readonly addedChecks: { readonly names: readonly string[]; readonly line: number }
   readonly excusesBug: boolean
   readonly strict: boolean
+  readonly isSavedAttack: boolean
   readonly realTime: boolean
   readonly prerequisite: boolean
   readonly simulated: boolean
@@ -84,6 +85,7 @@ const KEYS = [
   'checks',
   'excuse-bug',
   'strict',
+  'saved-attack',
   'real-time',
   'prerequisite',
   'simulated',
@@ -151,6 +153,7 @@ export function readFrontMatter(text: string, firstLine: number, context: FrontM
     report(...problem)
   }
   const runs = planned.map((run) => runOf(run, entries, lineAt, modes, runsLine, reportSetting, [...missing, ...appSettings]))
+  const isSavedAttack = flagAt(ownKeys, 'saved-attack', report)
   const front: FrontMatter = {
     title: textAt(entries, 'title', report),
     tags: listAt(entries, 'tags'),
@@ -158,7 +161,8 @@ export function readFrontMatter(text: string, firstLine: number, context: FrontM
     limitMs: limitAt(entries, report),
     ...checksAt(entries, report),
     excusesBug: flagAt(ownKeys, 'excuse-bug', report, true),
-    strict: flagAt(ownKeys, 'strict', report, true) && !runs.every(setsStrictOff),
+    strict: flagAt(ownKeys, 'strict', report, true) && !runs.every(setsStrictOff) && !isSavedAttack,
+    isSavedAttack,
     realTime: flagAt(ownKeys, 'real-time', report),
     prerequisite: flagAt(ownKeys, 'prerequisite', report),
     simulated: flagAt(ownKeys, 'simulated', report),

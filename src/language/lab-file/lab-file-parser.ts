@@ -7,7 +7,7 @@ import type { Mode, Settings } from '../../protocol/mode.ts'
 import { findModeCommand } from '../../protocol/mode-commands.ts'
 import { specialiseMode } from '../../protocol/specialise-mode.ts'
 import { findFrontMatter, findMisplacedFrontMatter, splitLines } from '../../util/markdown/front-matter.ts'
-import { challengeOf, hasBlocksOfAttack, withChallengeHeading } from '../challenge/challenge-blocks.ts'
+import { challengeOf, withChallengeHeading } from '../challenge/challenge-blocks.ts'
 import { isRulesFence, readRules } from '../challenge/rules-parser.ts'
 import type { ParsedCommand } from '../command-ast.ts'
 import { innermostCommand } from '../command-classification.ts'
@@ -116,7 +116,7 @@ function readLab(text: string, file: string, context: LabContext, report: Proble
     language,
     limitMs,
     checks: checks && challenge === undefined,
-    strict: strict && !runs.some(({ isSavedAttack }) => isSavedAttack),
+    strict,
     realTime,
     ...(prerequisite && { prerequisite }),
     ...((simulated || challenge !== undefined) && { simulated: true }),
@@ -156,7 +156,7 @@ function readRun(
     reportProblem(...problem)
   }
   const { configuration } = run
-  const { modes, checks, addedChecks, excusesBug } = front
+  const { modes, addedChecks, excusesBug, isSavedAttack } = front
   const reader = new BlockParser(run.mode, run.settings, context, report)
   const parts: LabPart[] = []
   const exercise = pieces.some(isTodo)
@@ -202,7 +202,7 @@ function readRun(
     given: run.given,
     parts,
     ...(challenge !== undefined && { challenge }),
-    ...(!isChallenge && !checks && hasBlocksOfAttack(parts) && { isSavedAttack: true }),
+    ...(isSavedAttack && { isSavedAttack }),
   }
 }
 

@@ -1,4 +1,5 @@
 /** Plays each bundled challenge. `run`, in CI's part `simulated`, also checks that waiting wins none of them. */
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { roundOf } from '../../../src/course/challenges/game-state.ts'
@@ -91,12 +92,16 @@ const ATTACKS_FOR_ANY_TIMING = {
 }
 
 // The first goal holds only through a count from before the last fault, and the second attack also violates linearizability.
-test.for(['challenges/lost-cart', 'challenges/sold-twice'])('only the goal judges the saved attack on %s', (name) =>
+test.for([
+  ['challenges/lost-cart', 'unknown'],
+  ['challenges/sold-twice', 'failed'],
+])('only the goal judges the saved attack on %s, but not another lab with the same blocks', ([name, ofOtherLab]) =>
   withChallenge(name, async ({ type, baseDir }) => {
     const [first, ...others] = levels.find((level) => level.name === name).solution
     await type(first, `save ${baseDir}/begun.md`, ...others, `save ${baseDir}/won.md`)
-    const { out } = await runBuilt(['run', 'begun.md', 'won.md', '--simulated', '--json', '-'], '', baseDir)
-    expect(JSON.parse(out).suites.map(({ status }) => status)).toEqual(['failed', 'passed'])
+    writeFileSync(join(baseDir, 'other.md'), readFileSync(join(baseDir, 'won.md'), 'utf8').replace('saved-attack: true\n', ''))
+    const { out } = await runBuilt(['run', 'begun.md', 'other.md', 'won.md', '--simulated', '--json', '-'], '', baseDir)
+    expect(JSON.parse(out).suites.map(({ status }) => status)).toEqual(['failed', ofOtherLab, 'passed'])
   }),
 )
 
