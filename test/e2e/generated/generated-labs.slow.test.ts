@@ -22,9 +22,12 @@ const EMPTY: LabPlan = {
   isSaved: false,
 }
 
+const propertiesViolatedBy = (run) => violationsOf(run).map(({ property }) => property)
+const resultAt = ({ suite }, line) => suite.cases.flatMap(({ commands }) => commands).find((result) => result.line === line)
+
 async function violatedProperties(plans: readonly Partial<LabPlan>[]): Promise<string[][]> {
   const runs = await runLabs(plans.map((plan, index) => writeLab(`plan-${index}`, { ...EMPTY, ...plan })))
-  return runs.map((run) => violationsOf(run).map(({ property }) => property))
+  return runs.map(propertiesViolatedBy)
 }
 
 test('the labs of fixed seeds have every property', { timeout: 2 * LIMIT_MS }, async () => {
@@ -47,7 +50,23 @@ test('a badge that always says "healthy" violates all three rules of the health'
   const isObserved = ({ type, which }) => type === 'health' && which === 'observed'
   const events = [{ ...run.events.find(isObserved), why: 'clients are served' }, ...run.events.filter((event) => !isObserved(event))]
   const rules = ['neverHealthyInFailure', 'clientsOverruleProbe', 'reasonsWereSeen']
-  expect([run, { ...run, events }].map((each) => violationsOf(each).map(({ property }) => property))).toEqual([[], rules])
+  expect([run, { ...run, events }].map(propertiesViolatedBy)).toEqual([[], rules])
+})
+
+test('a claim that passes just after the change that makes it false violates earlyClaim', { timeout: LIMIT_MS }, async () => {
+  const earlyClaim = { change: 'disk n3 full', claim: 'not degraded' }
+  const [run] = await runLabs([writeLab('false-claim', { ...EMPTY, earlyClaim, isClaimOnly: true })])
+  const { before, early } = run.lab.lines.claims
+  const premature = structuredClone(run)
+  resultAt(premature, early).actual = resultAt(run, before).actual
+  expect([run, premature].map(propertiesViolatedBy)).toEqual([[], ['earlyClaim']])
+})
+
+test('a health that stays "degraded" while all writes fail violates badge', { timeout: LIMIT_MS }, async () => {
+  const plan = FOUND['appends fail only once the chunks have been copied to a server that is cut off']
+  const [run] = await runLabs([writeLab('stuck-badge', { ...EMPTY, ...plan })])
+  const stuck = { ...run, events: run.events.filter(({ type, state }) => type !== 'health' || state !== 'unhealthy') }
+  expect([run, stuck].map(propertiesViolatedBy)).toEqual([[], ['badge']])
 })
 
 const FOUND: Readonly<Record<string, Partial<LabPlan>>> = {

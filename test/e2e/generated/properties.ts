@@ -154,7 +154,8 @@ function hasAwaitedHealth({ events }: LabRun, command: string): boolean {
   const answer = events.findLastIndex((event) => event.type === 'answer' && event.command === command)
   const mark = events.findLastIndex((event) => event.type === 'command' && event.text === 'mark')
   const changes = events.slice(mark, answer).filter(({ type, which }) => type === 'health' && which === 'observed')
-  return changes.some(({ state }) => (state === wanted) === (not !== undefined))
+  const held = changes.map(({ state }) => (state === wanted) === (not === undefined))
+  return held.includes(false) && held.at(-1) === true
 }
 
 /** Whether the early claim held before the change, and is false long after it. */
