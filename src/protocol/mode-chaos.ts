@@ -36,8 +36,8 @@ export const CRASH_KINDS: readonly FaultKind[] = ['kill', 'powercut']
 /** The kinds that keep a node from its peers for any length of time, and so can cause a failover. */
 export const HELD_KINDS: readonly FaultKind[] = ['partition', 'sleep', 'kill', 'powercut', 'disconnect']
 
-/** `all` processes at once, or `each` node in turn. */
-export const VICTIM_CHOICES = ['all', 'each'] as const
+/** `all` processes at once, `each` node in turn, or a node in the `majority` of a partition. */
+export const VICTIM_CHOICES = ['all', 'each', 'majority'] as const
 export type VictimChoice = (typeof VICTIM_CHOICES)[number]
 
 /** The options of `chaos start faults=auto`. */

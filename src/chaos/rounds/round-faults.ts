@@ -12,8 +12,8 @@ const MIN_MAIN_KINDS = 4
 const PERIOD_WITHOUT_PARTITIONS = 7
 /** The second part of another round has partitions. */
 const PARTITION_CHANCE = 0.5
-/** The usual length of an episode with a wipe, in failovers. */
-const WIPE_FAILOVERS = 3.5
+/** The usual length of an episode with a partition and a wipe, in failovers. */
+const WIPE_FAILOVERS = 5
 /** The longest calm period before an episode, in failovers. */
 const MAX_CALM_FAILOVERS = 4
 
@@ -65,7 +65,13 @@ export function secondFaultCommands(round: Round, seconds: number): string[] {
   if (!kinds.includes('wipe')) return commands
   // A wipe comes last, when the disk has the new keys and little is overwritten any more. Slow links keep the node empty for longer.
   const wipeMs = Math.ceil(WIPE_FAILOVERS * limits.failoverMs)
-  return [...commands, ...faultsFor(round, chaosStart(round, 'kinds=wipe', withDelay), wipeMs)]
+  const victims = mayPartitionBeforeWipe(round) ? 'victims=majority' : ''
+  return [...commands, ...faultsFor(round, chaosStart(round, 'kinds=wipe', withDelay, victims), wipeMs)]
+}
+
+/** A limit on the length of faults could end the episode after its partition, and before its wipe. */
+function mayPartitionBeforeWipe(round: Round): boolean {
+  return allows(round, 'partition') && kindsWithoutPartitions(round) === null && round.limits.profile.longestFaultMs === undefined
 }
 
 /** Returns the commands that run the faults of `start` for this time, and end them. */

@@ -5,7 +5,7 @@ import { firstUnusedInteger } from '../../history/unused-integer.ts'
 import type { ParsedCommand } from '../../language/command-ast.ts'
 import { allowedChaosFaults } from '../../language/commands/refused-faults.ts'
 import { isClient, isUserClient } from '../../protocol/endpoint-ids.ts'
-import type { AutoFaultOptions } from '../../protocol/mode-chaos.ts'
+import type { AutoFaultOptions, FaultKind } from '../../protocol/mode-chaos.ts'
 import { seededRandom } from '../../protocol/random.ts'
 import { dilationField } from '../../report/dilation.ts'
 import { plural } from '../../util/plural.ts'
@@ -77,7 +77,8 @@ function autoStartOutcome(scope: CommandScope): CommandOutcome {
 async function autoFaultLoop({ run, session }: CommandScope, options: AutoFaultOptions): Promise<ChaosLoop> {
   const { injectAutoFaults } = await import('./auto/planner.ts')
   const { mode, settings, cluster } = run
-  const named = [...(options.kinds ?? []), ...(options.alongside ?? [])]
+  const implied: readonly FaultKind[] = options.victims === 'majority' ? ['partition'] : []
+  const named = [...(options.kinds ?? []), ...(options.alongside ?? []), ...implied]
   const { excluded } = systemLimitsOf(mode, settings, clusterSize(run), named)
   const unfit = named.find((kind) => excluded[kind] !== undefined)
   if (unfit !== undefined) throw new Refusal(`chaos cannot use the kind "${unfit}" here: ${excluded[unfit]}`)

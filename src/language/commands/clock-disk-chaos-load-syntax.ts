@@ -138,7 +138,7 @@ export const disturbanceCommands: readonly CommandDefinition[] = [
         name: 'chaos',
         effect: 'chaos',
         usage: [
-          'chaos start faults=auto [kinds=kill,sleep] [with=delay] [victims=all|each] [hold=30s]',
+          'chaos start faults=auto [kinds=kill,sleep] [with=delay] [victims=all|each|majority] [hold=30s]',
           'chaos start [faults=kill,sleep,cut,one-way,loss,delay] [every=2s] [hold=3s] [keep=majority|none]',
           'chaos stop',
         ],
@@ -159,7 +159,7 @@ export const disturbanceCommands: readonly CommandDefinition[] = [
             name: 'victims',
             kind: 'choice',
             choices: VICTIM_CHOICES,
-            help: 'for kinds=: all processes crash at once, or each node gets the fault in turn',
+            help: 'for kinds=: all processes crash at once, each node gets the fault in turn, or a wipe hits a node while another is cut off',
           },
           { name: 'failover', kind: 'duration', ...FAILOVER_TIME_MS, help: 'for faults=auto: the failover time, which the faults follow' },
           { name: 'actions', kind: 'text', help: 'for faults=auto: the actions of the service file that run meanwhile' },
@@ -306,6 +306,7 @@ function parseAutoChaos(cursor: ArgumentCursor, faults: readonly string[]): Comm
   if (victims !== undefined && kinds === undefined) reject('victims= needs kinds=, as in "kinds=kill victims=all"', 1)
   if (victims === 'all' && !kinds?.every((kind) => CRASH_KINDS.includes(kind)))
     reject(`victims=all works only with the kinds ${CRASH_KINDS.join(' and ')}`, 1)
+  if (victims === 'majority' && kinds?.join() !== 'wipe') reject('victims=majority works only with kinds=wipe', 1)
   const holdMs = cursor.number('hold')
   if (holdMs !== undefined && (kinds?.every((kind) => HELD_KINDS.includes(kind)) !== true || (victims ?? alongside) !== undefined))
     reject(`with faults=auto, hold= needs kinds= from ${HELD_KINDS.join(', ')}, and takes neither with= nor victims=`, 1)

@@ -83,7 +83,7 @@ test.each(everyNth(6, ['raft', 'dynamo', 'primary', 'sharded', 'pbft', 'postgres
     const { mode, settings, nodes } = optionsFromSettings(await loadMode(name), [])
     const limits = systemLimitsOf(mode, settings, nodes)
     const listed = (await rounds(name, {}, 10)).map((round) =>
-      startsOf(round, 'chaos').flatMap(({ kinds = [], victims }) => (victims ? [] : kinds)),
+      startsOf(round, 'chaos').flatMap(({ kinds = [], victims }) => (victims === 'all' || victims === 'each' ? [] : kinds)),
     )
     const drawn = listed.map((kinds, seed) => [...drawSwarm(limits, seed), ...kinds])
     const allowed = new Set(FAULT_KINDS.filter((kind) => !(kind in limits.excluded)))
@@ -94,7 +94,7 @@ test.each(everyNth(6, ['raft', 'dynamo', 'primary', 'sharded', 'pbft', 'postgres
 
 test('one round in seven has no partition in either part', SLOW, async () => {
   const starts = (await rounds('raft', {}, 15)).map((round) => startsOf(round, 'chaos'))
-  const mayPartition = ({ kinds }) => kinds === undefined || kinds.includes('partition')
+  const mayPartition = ({ kinds, victims }) => kinds === undefined || kinds.includes('partition') || victims === 'majority'
   expect(starts.flatMap((ofRound, seed) => (ofRound.some(mayPartition) ? [] : seed))).toEqual([0, 7, 14])
 })
 
@@ -140,6 +140,7 @@ test.each([
   'chaos start faults=auto kinds=kill every=1s',
   'chaos start faults=auto victims=all',
   'chaos start faults=auto kinds=sleep victims=all',
+  'chaos start faults=auto kinds=wipe,kill victims=majority',
   'disk all sync',
   'load start mix=txn first-key=2',
   'load start mix=pay first-key=2',

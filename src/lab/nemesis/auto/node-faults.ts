@@ -62,7 +62,20 @@ export async function wipe(scope: FaultScope): Promise<void> {
   const { run, victim } = scope
   const isFirst = !run.history.recorder.faults().some(({ kind }) => kind === 'wipe')
   const isWhole = run.views().every(({ state }) => state === 'live')
-  if (isFirst && isWhole && isNode(victim)) await stop(scope, 'wipe', [victim])
+  if (!isFirst || !isWhole || !isNode(victim)) return
+  if (scope.victims === 'majority') await separatePeer(scope)
+  await stop(scope, 'wipe', [victim])
+}
+
+/**
+ * Cuts off one peer of the victim, which then misses writes. The partition ends as the wiped victim restarts, so the two can form a quorum
+ * that lacks those writes. With more peers cut off, few writes to a key with three replicas would reach their quorum.
+ */
+async function separatePeer(scope: FaultScope): Promise<void> {
+  const peers = peersOf(scope.run, scope.victim)
+  if (peers.length < 2) return
+  const inject: FaultScope['inject'] = (command, undo) => scope.inject(command, undo, 'partition')
+  if (await separate({ ...scope, inject }, [scope.random.pick(peers)])) await scope.wait(FAILOVERS.whileMinorityIsOut)
 }
 
 /** Only one node of a cluster is ever damaged, since the lab cannot tell when its data are repaired. */

@@ -73,6 +73,8 @@ export const FAILOVERS = {
   afterMainFault: [0.3, 0.3],
   /** The same after a wipe that `with=` or `kinds=` gives a background. The clients must find the empty node again while its repair is still disturbed. */
   afterAccompaniedWipe: [1.5, 1.5],
+  /** Lets the majority of a partition commit writes that the minority misses. */
+  whileMinorityIsOut: [1, 1.5],
   /** Ends before the system reacts. */
   shortFault: [0.05, 0.5],
   /** Outlasts the stated timeouts, where no successor can be awaited. */
