@@ -8,6 +8,7 @@
 
 import type { Socket } from 'node:net'
 import { Mutex } from 'async-mutex'
+import { isUserClient } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import { DatagramRelay } from '../datagrams/datagram-relay.ts'
 import type { DelaySample } from '../delay-sampler.ts'
@@ -303,6 +304,8 @@ export class TcpRelay implements Network {
     for (const link of this.#links.values()) {
       const { from, to, rules } = link
       if (rules.reset === true || this.packetLoss.drops(from, to) || this.packetLoss.drops(to, from)) link.countBlocked()
+      // A program that drives the lab can be refused between two of its commands, however short the fault is.
+      if (rules.reset === true && this.#isUserProgram(from)) link.touched.reset++
     }
     const touched = { ...touchCountsOf(this.#knownLinks()) }
     this.packetLoss.setRules(updates)
@@ -427,6 +430,10 @@ export class TcpRelay implements Network {
     const listener: RelayListener = this.#listeners.get(name) ?? new RelayListener(address, from, to, onAccept, () => this.#socketErrors++)
     this.#listeners.set(name, listener)
     return listener
+  }
+
+  #isUserProgram(id: EndpointId): boolean {
+    return isUserClient(id) && this.packetLoss.paths.values().some(({ from }) => from === id)
   }
 
   #openForProgram(listener: RelayListener, from: EndpointId, targets: Role['members']): Promise<void> {
