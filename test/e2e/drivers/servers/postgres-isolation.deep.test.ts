@@ -126,7 +126,7 @@ describeWith('postgres', 'multi-key transactions on a real PostgreSQL cluster', 
     const waiting = ask('put a 2 as=c2')
     await awaitTxns(/c1 +n1 +read-committed +open +\S+s +a +-\nc2 +n1 +read-committed +waiting +\S+s +b +c1/)
     const answers = await Promise.all([waiting, ask('put b 1 as=c1')])
-    expect(answers.sort()).toEqual([expect.stringMatching(/^fail conflict: deadlock/), 'ok'])
+    expect(answers.sort()).toEqual([expect.stringMatching(/^fail conflict: ‹deadlock/), 'ok'])
     await run('abort as=c1', 'abort as=c2')
     await awaitTxns(/no transaction/)
   })
