@@ -3,9 +3,11 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
+import { Playhead } from '../../../src/browser-lab/worker/playhead.ts'
+import { give, withRun } from '../browser-lab/node-runs.ts'
 import { freshFolder, runBuilt } from '../built-cli-runner.ts'
 import { type ModeName, PROFILES } from '../generated/mode-profiles.ts'
-import { download, play, type Rerun, rerun, type SavedSession } from './save-and-run.ts'
+import { download, pause, play, type Rerun, rerun, type SavedSession } from './save-and-run.ts'
 import { type Place, sessionPlans } from './sessions.ts'
 
 const MODES = Object.keys(PROFILES) as ModeName[]
@@ -58,6 +60,21 @@ it('a check without a verdict is not expected again', { timeout: 120_000 }, asyn
   expect(out).toContain('linearizable: unknown')
   expect(readFileSync(join(folder, 's.md'), 'utf8')).not.toContain('unknown')
   expect(await runBuilt(['run', 's.md', '--simulated'], '', folder)).toMatchObject({ code: 0 })
+})
+
+it('a fault is left out if its nodes die before it meets a message', async () => {
+  const text = await withRun({ mode: 'bayou', settings: { nodes: '2', seed: '1', period: '1s' } }, async (run) => {
+    await give(run, 'speed 1/20')
+    const lastSentMs = () => new Playhead(run).present.session.traffic.usedMs.get('n2>n1')
+    for (const earlier = lastSentMs(); lastSentMs() === earlier;) await run.tick()
+    for (const line of ['kill n1', 'isolate n2', 'kill n2']) {
+      await give(run, line)
+      await pause(run, 2_000)
+    }
+    return download(new Playhead(run).present)
+  })
+  expect(described((await rerun([{ lines: [], text }], ['--simulated'])).filter(({ problems }) => problems.length > 0))).toBe('')
+  expect(text).not.toMatch(/^> isolate/m)
 })
 
 it('a fault of idle links is left out although requests are pending', { tags: 'deep', timeout: 300_000 }, async () => {

@@ -93,7 +93,7 @@ function omissionOfIdleFault(steps: readonly SavedStep[], at: number, end: Sessi
   // A client sends nothing to a node from which it is cut off, so its requests leave no traffic.
   const hasRequests = laterStates.some(({ hasLoad }) => hasLoad) || later.some((each) => isClientCommand(innermostCommand(each.command)))
   const stopsRequests = hasRequests && struck.some(({ from, to, cut }) => cut && (isClient(from) || isClient(to)))
-  const meetsNothing = mayBeIdle && !stopsRequests && areIdle(struck, entry, end.traffic, stayDead)
+  const meetsNothing = mayBeIdle && !stopsRequests && areIdle(struck, entry, end, stayDead)
   const isIdle = hasEndedIdle || isCoveredByCut(command, laterLinks) || meetsNothing
   if (isIdle) for (const link of added) omittedLinks.add(linkName(link))
   else if (impairsLinks(command)) omittedLinks.clear()
@@ -144,17 +144,14 @@ function namedLinks({ from: near, to: far, oneWay }: LinkExpr): readonly Link[] 
   return oneWay ? forward : [...forward, ...forward.map(({ from, to }) => ({ from: to, to: from }))]
 }
 
-function areIdle(
-  links: Links,
-  { startMs, speed = 1 }: TranscriptEntry,
-  { reportedMs, usedMs }: SeenTraffic,
-  dead: readonly string[],
-): boolean {
+function areIdle(links: Links, { startMs, speed = 1 }: TranscriptEntry, end: SessionEnd, stayDead: readonly string[]): boolean {
+  const { reportedMs, usedMs } = end.traffic
   if (links.length === 0 || (speed === 1 && !Number.isFinite(reportedMs))) return false
-  const sinceMs = Math.min(startMs, reportedMs)
   const isIdle = (link: Link): boolean => {
+    // A message from just before the fault shows that more may follow, but not from a sender that has died since.
+    const isComplete = speed < 1 && end.speed < 1 && end.seen.dead.includes(link.from)
     const lastMs = usedMs.get(linkName(link))
-    return lastMs === undefined || lastMs < sinceMs
+    return lastMs === undefined || lastMs < (isComplete ? startMs : Math.min(startMs, reportedMs))
   }
-  return links.every((link) => dead.includes(link.from) || isIdle(link))
+  return links.every((link) => stayDead.includes(link.from) || isIdle(link))
 }

@@ -11,7 +11,7 @@ export interface Link {
 /** From the network's report of each second. In slow motion, each message is also reported at once. */
 export interface SeenTraffic {
   readonly reportedMs: number
-  /** By `linkName`: the time of the latest report in which the link had a message. */
+  /** By `linkName`: when the link's latest message was reported. */
   readonly usedMs: ReadonlyMap<string, number>
 }
 
