@@ -112,7 +112,8 @@ class RoleNaming {
   }
 
   /** `names` has the nodes that the same command has named so far. */
-  #nameOfOther(id: EndpointId, step: number, { leader, live, dead }: SeenCluster, names: ReadonlyMap<EndpointId, NodeName>): NodeName {
+  #nameOfOther(id: EndpointId, step: number, seen: SeenCluster, names: ReadonlyMap<EndpointId, NodeName>): NodeName {
+    const { leader, live, dead, unreachable } = seen
     const role = (word: string, candidates: readonly EndpointId[]): NodeName => {
       const others = [...new Map([...this.#struck, ...names])].filter(([other]) => candidates.includes(other))
       const except = others.map(([, name]) => (name.isRole ? `$${this.#variableOf(name)}` : name.word))
@@ -121,6 +122,8 @@ class RoleNaming {
     if (this.#latestLeader === null) return { word: id, isRole: false, step, variable: null }
     // The role of a follower would wait for a leader.
     if (live.includes(id) && leader === null) return role('random', live)
+    // A node that is cut off may have lost its vote, and the role of a follower selects only voters.
+    if (live.includes(id) && unreachable.includes(id) && leader !== null && this.#struck.has(leader)) return role('random', live)
     // In a new run, a struck node that now leads may be a follower.
     if (live.includes(id))
       return role(
