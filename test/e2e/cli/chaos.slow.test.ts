@@ -54,22 +54,26 @@ describe('a saved round', LONG, () => {
   }
 })
 
-test('victims=majority cuts off another node before the wipe, and until the restart', LONG, async () => {
-  const dir = freshFolder()
-  const commands = [
-    'load start',
-    'chaos start faults=auto kinds=wipe victims=majority',
-    'wait 8s',
-    'chaos stop',
-    'expect recovered within 30s',
-  ]
-  writeFileSync(join(dir, 'wipe.md'), `---\nmode: raft\nnodes: 3\nseed: 1\n---\n\`\`\`lab\n> ${commands.join('\n> ')}\n\`\`\`\n`)
-  const { code, suites } = await run('run wipe.md --simulated', dir)
-  const words = commandsOfChaos(suites[0]).map((command) => command.split(' '))
-  expect([code, ...words.map(([name]) => name)]).toEqual([0, 'partition', 'wipe', 'heal', 'restart'])
-  const [[, cutOff], [, wiped]] = words
-  expect(wiped).not.toBe(cutOff)
-})
+test.for(['mode: raft\nnodes: 3', 'mode: dynamo\nnodes: 2\nn: 2\nw: 2\nr: 1'])(
+  'victims=majority cuts off another node around the wipe, with %j',
+  LONG,
+  async (front) => {
+    const dir = freshFolder()
+    const commands = [
+      'load start',
+      'chaos start faults=auto kinds=wipe victims=majority',
+      'wait 8s',
+      'chaos stop',
+      'expect recovered within 30s',
+    ]
+    writeFileSync(join(dir, 'wipe.md'), `---\n${front}\nseed: 1\n---\n\`\`\`lab\n> ${commands.join('\n> ')}\n\`\`\`\n`)
+    const { code, suites } = await run('run wipe.md --simulated', dir)
+    const words = commandsOfChaos(suites[0]).map((command) => command.split(' '))
+    expect([code, ...words.map(([name]) => name)]).toEqual([0, 'partition', 'wipe', 'heal', 'restart'])
+    const [[, cutOff], [, wiped]] = words
+    expect(wiped).not.toBe(cutOff)
+  },
+)
 
 describe('its power', LONG, () => {
   test.each(['volatile-answers', 'reply-before-sync', 'forget-sessions', 'no-fence'])(

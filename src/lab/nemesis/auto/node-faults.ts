@@ -73,7 +73,7 @@ export async function wipe(scope: FaultScope): Promise<void> {
  */
 async function separatePeer(scope: FaultScope): Promise<void> {
   const peers = peersOf(scope.run, scope.victim)
-  if (peers.length < 2) return
+  if (peers.length === 0) return
   const inject: FaultScope['inject'] = (command, undo) => scope.inject(command, undo, 'partition')
   if (await separate({ ...scope, inject }, [scope.random.pick(peers)])) await scope.wait(FAILOVERS.whileMinorityIsOut)
 }
