@@ -149,9 +149,9 @@ function areIdle(links: Links, { startMs, speed = 1 }: TranscriptEntry, end: Ses
   if (links.length === 0 || (speed === 1 && !Number.isFinite(reportedMs))) return false
   const isIdle = (link: Link): boolean => {
     // A message from just before the fault shows that more may follow, but not from a sender that has died since.
-    const isComplete = speed < 1 && end.speed < 1 && end.seen.dead.includes(link.from)
+    const hasStoppedSending = speed < 1 && end.speed < 1 && end.seen.dead.includes(link.from)
     const lastMs = usedMs.get(linkName(link))
-    return lastMs === undefined || lastMs < (isComplete ? startMs : Math.min(startMs, reportedMs))
+    return lastMs === undefined || lastMs < (hasStoppedSending ? startMs : Math.min(startMs, reportedMs))
   }
   return links.every((link) => stayDead.includes(link.from) || isIdle(link))
 }

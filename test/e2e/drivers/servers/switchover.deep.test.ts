@@ -150,6 +150,7 @@ describeWith('redis', 'switchover of Redis', () => {
   })
 
   test("a copy of the application and a client in the test's process stay the same callers at the address that a Sentinel names", async () => {
+    // The cut of an idle client counts as struck only if that client has sent a request.
     await must('get city as=c2')
     // Any fault that touches n1 holds the callers that the relay cannot identify.
     await must('cut c2 -> n1')
