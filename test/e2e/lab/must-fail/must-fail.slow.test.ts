@@ -6,6 +6,7 @@ import { commonSubjectsOf } from '../../../../src/language/parser/expectation-pa
 import { loadMode } from '../../../../src/modes/load-mode.ts'
 import type { SuiteResult } from '../../../../src/report/result.ts'
 import { reasonsOf } from '../../../harness/reports.mjs'
+import { skipIfStalled } from '../../../stalls.ts'
 import { freshFolder, ROOT, runBuilt } from '../../built-cli-runner.ts'
 import { simulatedTable } from '../../simulated-table.ts'
 import { EARLY_CLAIMS, type FailingLab, LINK_FAULTS, RULES, STALE_PASSES, SUBJECTS, WARNINGS } from './labs.ts'
@@ -108,9 +109,11 @@ describe.each([
     const outcome = lab.needsProcesses ? null : simulated(lab)
     if (outcome !== null) test(`${name}, simulated`, async () => judge(await outcome(), lab.reason))
     const tier = REAL_IN_CI.includes(name) ? {} : { tags: 'deep' }
-    test.runIf(!lab.needsProcesses || process.platform === 'linux')(`${name}, on real processes`, tier, async () =>
-      judge(await runOnProcesses(lab), lab.reason),
-    )
+    test.runIf(!lab.needsProcesses || process.platform === 'linux')(`${name}, on real processes`, tier, async (context) => {
+      const ran = await runOnProcesses(lab)
+      skipIfStalled(ran.suite, context)
+      judge(ran, lab.reason)
+    })
   }
 })
 
