@@ -47,6 +47,8 @@ export type NoteCode =
   | 'added-waits'
   /** A command with `at` runs late, because the waits before it take longer. */
   | 'late-command'
+  /** A fault did not strike, which its comment [`# may have no effect`](docs/guides/labs.md#faults-that-may-have-no-effect) allows. */
+  | 'fault-without-effect'
   /** A power cut of a real server found no unsynced data. */
   | 'nothing-unsynced'
   /** After the signal of a graceful stop, a server exited with an error, or needed SIGKILL. */

@@ -133,6 +133,7 @@ export class BlockRunner {
     // A command in the background may still want a job.
     const isClosing = this.#options.closingLines?.has(step.line) === true && this.#background.size === 0
     run.finalDrain = isClosing ? 'if-unknown' : 'never'
+    if (step.mayHaveNoEffect) session.linesThatMayHaveNoEffect.add(step.line)
     let lateMs = 0
     const unlisten = lab.on('event', (event) => {
       if (event.type === 'late' && event.commandId === commandId && typeof event.lateMs === 'number') lateMs = event.lateMs

@@ -3,6 +3,7 @@ import type { SeenCluster, SessionEnd } from '../../src/language/lab-file/saved/
 import { saveLab } from '../../src/language/lab-file/session-export.ts'
 import { raft } from './mode-syntax-fixtures.ts'
 
+const NO_EFFECT = '# may have no effect'
 const IDS = ['n1', 'n2', 'n3', 'n4', 'n5']
 
 const CALM: SeenCluster = {
@@ -19,7 +20,6 @@ const CALM: SeenCluster = {
   hasScheduledChange: false,
   hasLoad: false,
   loadOutcome: null,
-  impairedLinks: [],
 }
 
 type Given = readonly [text: string, seen?: Partial<SeenCluster> | 'in a lab file', lengthMs?: number]
@@ -41,7 +41,6 @@ function saved(given: readonly Given[], end?: Partial<SessionEnd>): string[] {
     printed: { answer: { status: 'ok' as const, value: 'v' }, lines: ['v'] },
     seen: seen === 'in a lab file' ? undefined : { ...CALM, ...seen },
   }))
-  const traffic = { reportedMs: Number.NEGATIVE_INFINITY, usedMs: new Map() }
   const calmEnd = {
     atMs: given.length * 100,
     speed: 1,
@@ -49,8 +48,6 @@ function saved(given: readonly Given[], end?: Partial<SessionEnd>): string[] {
     violations: [],
     unjudgedChecks: [],
     stateChecks: [],
-    idleFaults: [],
-    traffic,
   }
   const session = { title: 'T', mode: 'raft', nodes: 5, seed: '1', settings: [], transcript, ...(end && { end: { ...calmEnd, ...end } }) }
   const result = saveLab(session, { modes: [raft] })
@@ -88,7 +85,7 @@ it("names a node anew once the faults have ended, and leaves the user's variable
 })
 
 it('writes the largest side of a partition as the rest', () => {
-  expect(saved([['partition n3 n4 n5 | n1,n2']])).toEqual(['partition rest | leader,follower'])
+  expect(saved([['partition n3 n4 n5 | n1,n2']])).toEqual([NO_EFFECT, 'partition rest | leader,follower'])
 })
 
 it('tells a follower apart from those that a fault has struck', () => {
@@ -97,6 +94,7 @@ it('tells a follower apart from those that a fault has struck', () => {
     [
       'let follower1 = follower',
       'let follower2 = follower except $follower1',
+      NO_EFFECT,
       'partition $follower1 $follower2 | rest',
       'let follower3 = follower except $follower1 $follower2',
       'kill $follower3',
@@ -147,19 +145,7 @@ it('does not wait for the return of a deposed leader', () => {
     ['kill n2', { ...cutOff('n2', 'n1'), electedMs: 50 }],
     ['status', { ...killed('n1', 'n2'), electedMs: 50 }],
   ])
-  expect(lines.slice(2)).toEqual(['expect leader != $leader1 within 30s', 'kill leader', 'status'])
-})
-
-it('leaves out only that one of two equal faults which met nothing', () => {
-  const lines = saved([['isolate n2'], ['heal'], ['isolate n2']], { idleFaults: [{ text: 'isolate n2', sinceMs: 0 }] })
-  expect(lines.slice(0, 3)).toEqual([expect.stringMatching(/^# Not saved: isolate n2/), 'heal', 'isolate follower'])
-})
-
-it('heals in place of an idle partition that replaced another', () => {
-  const apart = (to: string) => ({ ...CALM, hasFaults: true, impairedLinks: [{ from: 'n2', to, cut: true }] })
-  const given: Given[] = [['partition n3 | n1 n2 n4 n5'], ['partition n4 | n1 n2 n3 n5', apart('n3')]]
-  const lines = saved(given, { seen: apart('n4'), traffic: { reportedMs: 150, usedMs: new Map([['n2>n3', 90]]) } })
-  expect(lines.slice(1, 5)).toEqual(['partition $follower1 | rest', expect.any(String), expect.stringMatching(/^# Not saved/), 'heal'])
+  expect(lines.slice(3)).toEqual(['expect leader != $leader1 within 30s', 'kill leader', 'status'])
 })
 
 it('does not claim the health of a cluster that still recovers', () => {
@@ -168,10 +154,14 @@ it('does not claim the health of a cluster that still recovers', () => {
   expect(lines.at(-1)).toBe('expect failed = 0')
 })
 
-it('leaves out a cut of links that carried nothing', () => {
-  const seen = { ...CALM, ...cutOff('n1'), impairedLinks: [{ from: 'n2', to: 'n3', cut: true }] }
-  const linesAfter = (usedMs: number) =>
-    saved([['put a 1'], ['cut n2 -> n3']], { seen, traffic: { reportedMs: 150, usedMs: new Map([['n2>n3', usedMs]]) } })
-  expect(linesAfter(50)[3]).toMatch(/^# Not saved: cut n2 -> n3/)
-  expect(linesAfter(150).slice(3)).toEqual(['cut $follower1 -> $follower2', 'wait 1s', 'expect not healthy'])
+it.each(['isolate n2', 'cut n2 -> n3', 'link n2 | n3 loss=5%', 'disk n2 slow=50ms', 'clock n2 +5s', 'after 1s partition n2 | rest'])(
+  'says that %s may have no effect, unless a lab file gave it',
+  (fault) => {
+    expect(saved([[fault]]).at(-2)).toBe(NO_EFFECT)
+    expect(saved([[fault, 'in a lab file']])).toEqual([fault])
+  },
+)
+
+it.each(['kill n2', 'disk n2 ok', 'link clear', 'heal', 'every 1s put a 1'])('does not say so of %s', (command) => {
+  expect(saved([[command]])).not.toContain(NO_EFFECT)
 })

@@ -4,7 +4,7 @@ import { checkCatalog } from '../../checkers/catalog.ts'
 import { liveRuleName, type VerdictScene } from '../../events/history-verdicts.ts'
 import { formatAnswer } from '../../language/answers/answer-format.ts'
 import { commandNameOfLine } from '../../language/command-classification.ts'
-import type { SeenCluster, SeenTraffic, SessionEnd } from '../../language/lab-file/saved/session-types.ts'
+import type { SeenCluster, SessionEnd } from '../../language/lab-file/saved/session-types.ts'
 import type { SaveResult, SessionToSave } from '../../language/lab-file/session-export.ts'
 import type { Mode } from '../../protocol/mode.ts'
 import { INVARIANTS_CHECK, ownChecksOf } from '../../protocol/mode-checks.ts'
@@ -25,14 +25,11 @@ export interface SavableSession extends Pick<LabPort, 'setup'> {
   readonly speed: number
   readonly seen: SeenCluster
   readonly shown: VerdictScene
-  readonly idleFaults: SessionEnd['idleFaults']
-  /** The session's own record, which may be ahead of this moment. */
-  readonly traffic: SeenTraffic
 }
 
 /** With `nowNs`, it does not read the clock, not even its speed. The page relies on that, since a reading changes the run. */
 export function savableSession({ run, session, setup }: LabPort, nowNs = run.clock.nowNs()): SavableSession {
-  const { measured, transcript, traffic } = session
+  const { measured, transcript } = session
   return {
     mode: run.options.mode,
     setup,
@@ -42,9 +39,7 @@ export function savableSession({ run, session, setup }: LabPort, nowNs = run.clo
     nowNs,
     speed: run.sceneTracker.scene.slowMotion?.speed ?? 1,
     seen: seenClusterOf(run, session),
-    traffic,
     shown: run.sceneTracker.scene,
-    idleFaults: run.faultWatch.unexercised.map(({ text, sinceNs }) => ({ text, sinceMs: sinceNs / 1e6 })),
   }
 }
 
@@ -67,12 +62,12 @@ export function withPathsFrom<T extends Pick<SessionToSave, 'mode' | 'settings'>
 }
 
 function endOf(savable: SavableSession): SessionEnd {
-  const { mode, nowNs, speed, seen, shown, idleFaults, traffic } = savable
+  const { mode, nowNs, speed, seen, shown } = savable
   const passed = (shown.verdicts ?? []).filter(({ verdict }) => verdict === 'valid').map(({ check }) => check)
   // Only a mode's own check knows which requests it needs.
   const unjudgedChecks = ownChecksOf(mode).flatMap(({ name, reads }) => (reads === 'states' || passed.includes(name) ? [] : [name]))
   const stateChecks = ownChecksOf(mode).flatMap(({ name, reads }) => (reads === 'states' ? [name] : []))
-  return { atMs: nowNs / 1e6, speed, seen, violations: violationsOf(savable), unjudgedChecks, stateChecks, idleFaults, traffic }
+  return { atMs: nowNs / 1e6, speed, seen, violations: violationsOf(savable), unjudgedChecks, stateChecks }
 }
 
 /** A check of the nodes' state, such as `converged`, is left out. Its verdict holds only for the moment of its command, which is saved. */

@@ -30,18 +30,15 @@ export interface FaultEffect {
   refresh?(): Promise<unknown> | undefined
 }
 
-interface BegunFault extends WatchedFault {
+interface OpenFault extends WatchedFault {
   readonly sinceNs: number
-}
-
-interface OpenFault extends BegunFault {
   readonly effect: FaultEffect
   hadTime: boolean
 }
 
 export class FaultWatch {
   /** The faults that have ended without an effect. */
-  readonly unexercised: BegunFault[] = []
+  readonly unexercised: WatchedFault[] = []
   readonly #run: WatchedRun
   readonly #open = new Set<OpenFault>()
   /** The judgements that wait for the counts of a fault that has ended. */
@@ -59,9 +56,9 @@ export class FaultWatch {
     this.#open.add({ ...fault, effect, sinceNs: clock.nowNs(), hadTime: load.running || this.#runningCommands > 0 })
   }
 
-  record({ text, line, advice, sinceNs }: BegunFault, isExercised: boolean): void {
+  record({ text, line, advice }: WatchedFault, isExercised: boolean): void {
     if (isExercised) this.#exercisedLines.add(line ?? text)
-    else this.unexercised.push({ text, line, advice, sinceNs })
+    else this.unexercised.push({ text, line, advice })
   }
 
   /** Call when a command of the user begins. `work` settles when it ends. */

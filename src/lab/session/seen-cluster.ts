@@ -28,6 +28,5 @@ export function seenClusterOf(run: Run, session: Session): SeenCluster {
     hasScheduledChange: run.chaos !== null || run.changes.scheduled.length > 0,
     hasLoad: run.load.running,
     loadOutcome: session.background.loadOutcome,
-    impairedLinks: scene.impairedLinks,
   }
 }

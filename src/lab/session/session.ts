@@ -12,7 +12,6 @@ import type { Baseline } from '../run/history-queries.ts'
 import { AddedWaits } from './added-waits.ts'
 import { BackgroundWork } from './background-work.ts'
 import type { Omission } from './omission-types.ts'
-import { TrafficRecord } from './traffic-record.ts'
 import { UnusedNames } from './unused-names.ts'
 
 export type VariableValue = readonly EndpointId[] | string | number | null
@@ -67,12 +66,13 @@ export class Session {
    */
   measured: ReadonlyMap<string, number> = new Map()
   transcript: TranscriptLine[] = []
-  traffic = new TrafficRecord()
   /** The timestamp of each client's latest commit. The entry for null is that of the commit that was answered last. */
   readonly commitTimestamps = new Map<EndpointId | null, string | number>()
   /** Where the session tested less than it seems to. The list outlives a `reset`. */
   readonly warnings: LabWarning[] = []
   readonly notes: LabNote[] = []
+  /** The lines of the lab file that stand below the comment `# may have no effect`. */
+  readonly linesThatMayHaveNoEffect = new Set<number>()
   addedWaits = new AddedWaits()
   /** The checks that the lab has said are violated on the current cluster, with `expect not` or with an expected answer. */
   readonly statedViolations = new Set<string>()
@@ -141,10 +141,10 @@ export class Session {
 
   /** Adds a warning, unless its line already has one of this kind. Without a line, only an equal message is a repetition. */
   warn(warning: LabWarning): void {
-    const { code, line, message } = warning
-    const isRepeated = (known: LabWarning): boolean =>
-      known.code === code && known.line === line && (line !== undefined || known.message === message)
-    if (!this.warnings.some(isRepeated)) this.warnings.push(warning)
+    const { code, line } = warning
+    const isAllowed = code === 'fault-never-struck' && line !== undefined && this.linesThatMayHaveNoEffect.has(line)
+    if (isAllowed) addOnce(this.notes, { ...warning, code: 'fault-without-effect' })
+    else addOnce(this.warnings, warning)
   }
 
   /** Warns about background work that has not succeeded, unused names and faults without effect. Call it when the cluster's history ends. */
@@ -179,7 +179,6 @@ export class Session {
 
   /** Counts faults and elections, and notes an unmeasured wait. `elected` is the event type with which the mode's nodes announce leadership. */
   onEvent(event: LabEvent, elected = DEFAULT_LEADER_LABELS.event): void {
-    this.traffic.onEvent(event)
     if (event.type === 'fault') this.faults += 1
     if (event.code === 'slow-handler' && event.isWaitKnown === false)
       this.notes.push({
@@ -229,7 +228,6 @@ export class Session {
     this.variables.clear()
     for (const [name, value] of this.measured) this.variables.set(name, value)
     this.transcript = []
-    this.traffic = new TrafficRecord()
     this.commitTimestamps.clear()
     this.statedViolations.clear()
     this.lastJudgedNs = null
@@ -248,6 +246,7 @@ export class Session {
     this.#blockMarks.length = 0
     this.warnings.length = 0
     this.notes.length = 0
+    this.linesThatMayHaveNoEffect.clear()
     this.refutedClaims.length = 0
     this.hasJudged = false
     this.addedWaits = new AddedWaits()
@@ -255,6 +254,12 @@ export class Session {
     this.faults = 0
     this.mark = { ns: 0, messages: 0, elections: 0, faults: 0, used: new Set() }
   }
+}
+
+function addOnce<T extends LabWarning | LabNote>(list: T[], entry: T): void {
+  const { code, line, message } = entry
+  const isRepeated = (known: T): boolean => known.code === code && known.line === line && (line !== undefined || known.message === message)
+  if (!list.some(isRepeated)) list.push(entry)
 }
 
 function unconfirmedWarning({ text, line, assumption }: AssumedClaim): LabWarning {

@@ -245,12 +245,13 @@ interface StepComment {
   readonly view?: ViewName
   readonly rests?: true
   readonly unprepared?: string
+  readonly mayHaveNoEffect?: true
 }
 
 /**
  * Parses a comment line in a lab block. `# you: …` is a student's task, `# view: log` selects a view, `# rest` names the moment
- * that the page shows afterwards, and `# no verdict if this fails: …` marks a step that only prepares the test. Any other text is appended
- * to the comment so far.
+ * that the page shows afterwards, `# may have no effect` marks a fault that need not strike, and `# no verdict if this fails: …` marks a
+ * step that only prepares the test. Any other text is appended to the comment so far.
  */
 function parseStepComment(source: string, line: number, before: StepComment | null, modes: readonly Mode[]): StepComment | null {
   const words = source.replace(/^[\s#]+/, '').trim()
@@ -259,6 +260,7 @@ function parseStepComment(source: string, line: number, before: StepComment | nu
   const view = parseViewDirective(words, modes)
   if (view !== null) return { ...current, view }
   if (words.toLowerCase() === 'rest') return { ...current, rests: true }
+  if (words.toLowerCase() === 'may have no effect') return { ...current, mayHaveNoEffect: true }
   const preparation = /^no verdict if this fails(?::\s*(.*))?$/i.exec(words)
   if (preparation !== null) return { ...current, unprepared: preparation[1] ?? '' }
   const task = /^you:\s*/i.exec(words)
@@ -266,15 +268,16 @@ function parseStepComment(source: string, line: number, before: StepComment | nu
   return { ...current, words: `${current.words} ${words}`.trimStart() }
 }
 
-function commentFields(pendingComment: StepComment | null): Pick<LabStep, 'says' | 'yours' | 'view' | 'rests' | 'unprepared'> {
+function commentFields(pendingComment: StepComment | null): Omit<LabStep, 'line' | 'command' | 'expected'> {
   if (pendingComment === null) return {}
-  const { words, yours, view, rests, unprepared } = pendingComment
+  const { words, yours, view, rests, unprepared, mayHaveNoEffect } = pendingComment
   return {
     ...((words !== '' || yours) && { says: words }),
     ...(yours && { yours }),
     ...(view !== undefined && { view }),
     ...(rests && { rests }),
     ...(unprepared !== undefined && { unprepared }),
+    ...(mayHaveNoEffect && { mayHaveNoEffect }),
   }
 }
 

@@ -134,6 +134,8 @@ export interface LabStep {
   readonly rests?: true
   /** Set if the command only prepares the test: why the lab has no verdict if it fails. */
   readonly unprepared?: string
+  /** Set by `# may have no effect`: a fault that does not strike gets a note in place of a warning. */
+  readonly mayHaveNoEffect?: true
 }
 
 export interface LabProblem {

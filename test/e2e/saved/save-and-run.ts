@@ -22,7 +22,7 @@ export interface Rerun extends SavedSession {
   readonly problems: readonly string[]
 }
 
-export async function pause(run: RecordedRun, ms: number): Promise<void> {
+async function pause(run: RecordedRun, ms: number): Promise<void> {
   for (const untilMs = run.nowMs + ms; run.nowMs < untilMs;) await run.tick()
 }
 

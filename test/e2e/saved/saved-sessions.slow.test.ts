@@ -1,13 +1,11 @@
 /** A session that a person saves is a lab that passes on the simulated computer, without an option and without a warning. */
-import { readFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { Playhead } from '../../../src/browser-lab/worker/playhead.ts'
-import { give, withRun } from '../browser-lab/node-runs.ts'
 import { freshFolder, runBuilt } from '../built-cli-runner.ts'
 import { type ModeName, PROFILES } from '../generated/mode-profiles.ts'
-import { download, pause, play, type Rerun, rerun, type SavedSession } from './save-and-run.ts'
+import { download, play, type Rerun, rerun, type SavedSession } from './save-and-run.ts'
 import { type Place, sessionPlans } from './sessions.ts'
 
 const MODES = Object.keys(PROFILES) as ModeName[]
@@ -70,23 +68,25 @@ it('a check without a verdict is not expected again', { timeout: 120_000 }, asyn
   expect(await runBuilt(['run', 's.md', '--simulated'], '', folder)).toMatchObject({ code: 0 })
 })
 
-it('a fault is left out if its nodes die before it meets a message', async () => {
-  const text = await withRun({ mode: 'bayou', settings: { nodes: '2', seed: '1', period: '1s' } }, async (run) => {
-    await give(run, 'speed 1/20')
-    const lastSentMs = () => new Playhead(run).present.session.traffic.usedMs.get('n2>n1')
-    for (const earlier = lastSentMs(); lastSentMs() === earlier;) await run.tick()
-    for (const line of ['kill n1', 'isolate n2', 'kill n2']) {
-      await give(run, line)
-      await pause(run, 2_000)
-    }
-    return download(new Playhead(run).present)
-  })
-  expect(described((await rerun([{ lines: [], text }], ['--simulated'])).filter(({ problems }) => problems.length > 0))).toBe('')
-  expect(text).not.toMatch(/^> isolate/m)
+it('a fault that meets nothing is kept, and costs the verdict only without its comment', { timeout: 120_000 }, async () => {
+  const folder = freshFolder()
+  const lines = ['wait 2s', 'put a 1', 'cut n1 | n2', 'heal', 'disk n1 slow=50ms', 'save s.md']
+  await runBuilt(['--simulated', '--seed', '1'], lines.join('\n'), folder)
+  writeFileSync(join(folder, 'strict.md'), readFileSync(join(folder, 's.md'), 'utf8').replaceAll('> # may have no effect\n', ''))
+  await runBuilt(['run', 's.md', 'strict.md', '--simulated', '--json', 'result.json'], '', folder)
+  const { suites } = JSON.parse(readFileSync(join(folder, 'result.json'), 'utf8'))
+  const codesOf = (list = []) => list.map(({ code }) => code)
+  expect(suites.map(({ status, notes, warnings, exercised }) => [status, codesOf(notes), codesOf(warnings), exercised.faults])).toEqual([
+    ['passed', ['fault-without-effect', 'fault-without-effect'], [], []],
+    ['unknown', [], ['fault-never-struck', 'fault-never-struck'], []],
+  ])
 })
 
-it('a fault of idle links is left out although requests are pending', { tags: 'deep', timeout: 300_000 }, async () => {
-  expect(described(await failuresOf(['gfs'], 'prompt', 5, 90_417 + MODES.indexOf('gfs')))).toBe('')
+it.for([
+  ['idle links beside pending requests', 'gfs', 'prompt', 90_417],
+  ['links that gossip had used by chance', 'bayou', 'page', 589_437_703],
+] as const)('sessions with a fault of %s pass', { tags: 'deep', timeout: 300_000 }, async ([, mode, place, seed]) => {
+  expect(described(await failuresOf([mode], place, 5, seed + MODES.indexOf(mode)))).toBe('')
 })
 
 it.for(['page', 'prompt'] as const)('sessions of every mode pass, from the %s', { tags: 'deep', timeout: 1_800_000 }, async (place) => {

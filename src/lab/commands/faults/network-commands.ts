@@ -45,8 +45,7 @@ export async function executeNetwork(scope: CommandScope, command: NetworkComman
         const count = run.network.closeConnections?.(as, bs) ?? 0
         const fault = linkFaultRecord('disconnect', [as, bs], `${text} as=close`)
         run.recordFault(fault)
-        if (scope.author === 'person')
-          run.faultWatch.record({ text: fault.text, line: scope.line, advice: NETWORK_ADVICE, sinceNs: run.clock.nowNs() }, count > 0)
+        if (scope.author === 'person') run.faultWatch.record({ text: fault.text, line: scope.line, advice: NETWORK_ADVICE }, count > 0)
         return ok(`closed ${plural(count, 'connection')} between ${text}`)
       }
       const disconnect = change((plan, from, to) => plan.disconnect(from, to, scope.author))

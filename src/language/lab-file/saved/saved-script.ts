@@ -59,7 +59,9 @@ export function scriptOf(
     const outlasts = (next !== undefined && next.startMs < entry.endMs) || waitedInStoppedTime(entry)
     const isOverlapped = command.background || (outlasts && mayOverlap(command))
     const omission = omissions.get(step)
-    if (omission !== undefined) script.add([`> # Not saved: ${command.text} (${omission.reason})`, ...(omission.heals ? ['> heal'] : [])])
+    // Timing decides what such a fault meets, so a new run need not repeat its effect. The author of a lab file has planned for one.
+    if (entry.seen !== undefined && mayHaveNoEffect(command)) script.add(['> # may have no effect'])
+    if (omission !== undefined) script.add([`> # Not saved: ${command.text} (${omission})`])
     else if (keepsSpeed || command.name !== 'speed')
       script.add([`> ${withMeasuredValues(text, command, measured)}${isOverlapped ? ' &' : ''}`, ...(answers.lines[i] ?? [])])
     script.noteStep(step, isOverlapped)
@@ -131,6 +133,14 @@ class Script implements SavedLines {
     this.add(['> await all'])
     return endMs
   }
+}
+
+/** Whether the command is a fault of links, disks or clocks that strikes only if it meets a message, a write or a pause. */
+function mayHaveNoEffect(command: ParsedCommand): boolean {
+  if (command.name === 'at' || command.name === 'after' || command.name === 'every') return mayHaveNoEffect(command.command)
+  if (command.effect !== 'fault') return false
+  if (command.name === 'disk') return ['slow', 'full', 'fail'].includes(command.change.kind)
+  return ['partition', 'isolate', 'cut', 'disconnect', 'hold', 'link', 'clock'].includes(command.name)
 }
 
 /** Whether the time after the last command matters. */

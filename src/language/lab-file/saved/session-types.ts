@@ -3,22 +3,6 @@ import type { EndpointId } from '../../../protocol/machine.ts'
 import type { PrintedAnswer } from '../../answers/answer-matching.ts'
 import type { ParsedCommand, SettingChange } from '../../command-ast.ts'
 
-export interface Link {
-  readonly from: EndpointId
-  readonly to: EndpointId
-}
-
-/** From the network's report of each second. In slow motion, each message is also reported at once. */
-export interface SeenTraffic {
-  readonly reportedMs: number
-  /** By `linkName`: when the link's latest message was reported. */
-  readonly usedMs: ReadonlyMap<string, number>
-}
-
-export function linkName({ from, to }: Link): string {
-  return `${from}>${to}`
-}
-
 /** The cluster at one moment, as the screen showed it. Times are on the clock of the transcript. */
 export interface SeenCluster {
   /** Null during an election, and in a mode without a leader. */
@@ -40,7 +24,6 @@ export interface SeenCluster {
   readonly hasLoad: boolean
   /** Of the newest load: `pending` until a request ends, `served` once one succeeds. Null if a claim has said that it fails. */
   readonly loadOutcome: 'pending' | 'failed' | 'served' | null
-  readonly impairedLinks: readonly (Link & { readonly cut: boolean })[]
 }
 
 export interface TranscriptEntry {
@@ -67,9 +50,6 @@ export interface SessionEnd {
   readonly unjudgedChecks: readonly string[]
   /** The mode's checks that read the nodes' state. */
   readonly stateChecks: readonly string[]
-  /** The faults that have ended without an effect. */
-  readonly idleFaults: readonly { readonly text: string; readonly sinceMs: number }[]
-  readonly traffic: SeenTraffic
 }
 
 export interface SessionToSave {
