@@ -7,16 +7,10 @@ function errorOf({ message, diff, stacks = [] }) {
   return { message: String(message), diff, at: frame && `${relative('.', frame.file)}:${frame.line}` }
 }
 
-/** Returns the names from the outermost `describe` to the test. */
-function pathOf(task) {
-  return task.type === 'module' ? [] : [...pathOf(task.parent), task.name]
-}
-
 function testOf(test) {
   const { state, errors = [] } = test.result()
   const ms = test.diagnostic()?.duration ?? 0
-  // The option `-t` matches the names joined by spaces.
-  return { name: pathOf(test).join(' '), state, tags: test.tags, meta: test.meta(), ms, errors: errors.map(errorOf) }
+  return { name: test.fullName, state, tags: test.tags, meta: test.meta(), ms, errors: errors.map(errorOf) }
 }
 
 function fileOf(module) {
