@@ -59,7 +59,7 @@ export function scriptOf(
     const outlasts = (next !== undefined && next.startMs < entry.endMs) || waitedInStoppedTime(entry)
     const isOverlapped = command.background || (outlasts && mayOverlap(command))
     const omission = omissions.get(step)
-    // Timing decides what such a fault meets, so a new run need not repeat its effect. The author of a lab file has planned for one.
+    // A typed fault may have struck only by chance. A fault from a lab file gets no comment, since its author meant it to strike.
     if (entry.seen !== undefined && mayHaveNoEffect(command)) script.add(['> # may have no effect'])
     if (omission !== undefined) script.add([`> # Not saved: ${command.text} (${omission})`])
     else if (keepsSpeed || command.name !== 'speed')
