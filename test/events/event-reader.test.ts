@@ -67,6 +67,7 @@ test('every event that a release has stored is read, with all its fields', async
   expect(files.length).toBeGreaterThan(20)
   for (const file of files) {
     const lines = readFileSync(file, 'utf8').trim().split('\n')
-    expect(await Array.fromAsync(readEvents(dirname(file))), file).toMatchObject(lines.map((line) => JSON.parse(line)))
+    const events = lines.map((line) => JSON.parse(line)).filter(({ type }) => type !== 'format')
+    expect(await Array.fromAsync(readEvents(dirname(file))), file).toMatchObject(events)
   }
 })

@@ -102,8 +102,10 @@ describe('the stored records', () => {
     const names = [...lessons.map(({ name }) => name), ...[...listed('runs'), ...listed('finished')].map(({ lesson }) => lesson)]
     const store = new RecordStore(path, new Map(names.map((name) => [name, 0])))
     for (const name of names) {
-      const { version: _, ...progress } = JSON.parse(storage[`splitbrain/progress/${name.replace('/', '--')}.json`] ?? '{}')
+      const { progress: ofRecord, ...runs } = JSON.parse(storage[`splitbrain/record${path}#${name}`] ?? '{}')
+      const { version: _, ...progress } = ofRecord ?? JSON.parse(storage[`splitbrain/progress/${name.replace('/', '--')}.json`] ?? '{}')
       expect(store.read(name).progress ?? {}).toEqual(progress)
+      expect(store.read(name)).toMatchObject(runs)
     }
     for (const { lesson, run } of listed('runs')) expect(store.read(lesson).runs[0]).toMatchObject(run)
     for (const { lesson, run } of listed('finished')) expect(store.read(lesson).handIn).toMatchObject(run)

@@ -13,11 +13,21 @@ const RELEASES = join(ROOT, 'test', 'fixtures', 'releases')
 const CALM = { reducedMotion: 'reduce' } as const
 const fileOf = (release: string): string => join(RELEASES, release, 'stored', 'page.json')
 const releases = readdirSync(RELEASES).filter((release) => existsSync(fileOf(release)))
-/** The first release with a page, and the latest one that stored an unfinished lesson. */
-const IN_CI = ['92cc8804', '840f1d07']
+/** `lesson-record.test.ts` and `mark` read the records and links of every release without a browser. */
+const IN_CI = ['c5b3ae56']
 /** This lesson has other rows and headings than in 0.7.0. Its stored run waits at this task, after commands of the same names. */
 const REWRITTEN = { lesson: 'sharded/table-dead-server', task: 'kill n2' }
 const taskIn = (card) => card?.buttons.find(({ id }) => id === 'task')?.command
+
+/** Adds the runs and the records under the path of today's page, as if that had replaced the release's. */
+function atPageOf(url, storage, change = (runs) => runs) {
+  const ofPage = /^(splitbrain\/(?:runs|record))\/[^#]*/
+  const moved = Object.entries(storage).filter(([key]) => ofPage.test(key))
+  return {
+    ...storage,
+    ...Object.fromEntries(moved.map(([key, runs]) => [key.replace(ofPage, `$1${new URL(url).pathname}`), change(runs)])),
+  }
+}
 
 describeInChromium("today's page", (visit) => {
   let url: string
@@ -51,7 +61,7 @@ describeInChromium("today's page", (visit) => {
         url,
         async (page) => {
           await opened(page)
-          await page.evaluate((items) => void Object.assign(localStorage, items), storage)
+          await page.evaluate((items) => void Object.assign(localStorage, items), atPageOf(url, storage))
           await page.reload()
           await opened(page)
           await page.getByRole('button', { name: 'Lessons', exact: true }).click()
@@ -72,10 +82,7 @@ describeInChromium("today's page", (visit) => {
         const { lesson, ...place } = unfinished
         const look = async (page) => {
           await opened(page)
-          // The key of the runs has the path of the page, as if today's page had replaced the release's.
-          const runsKey = Object.keys(storage).find((key) => key.startsWith('splitbrain/runs/'))
-          const items = { ...storage, [`splitbrain/runs${new URL(url).pathname}`]: change(storage[runsKey]) }
-          await page.evaluate((all) => void Object.assign(localStorage, all), items)
+          await page.evaluate((all) => void Object.assign(localStorage, all), atPageOf(url, storage, change))
           await page.reload()
           await opened(page)
           await page.evaluate((name) => splitbrain.openLesson(name), lesson)
