@@ -86,5 +86,6 @@ function readEnvFile(path: string): string {
   if (stats === undefined || stats.isDirectory()) return ''
   if (!stats.isFile()) throw new Error('it is no regular file')
   if (stats.size > MAX_ENV_FILE_BYTES) throw new Error('it is larger than 2 MB')
-  return decodeText(readFileSync(path), 'windows-1252').text.replace(/\r\n?/g, '\n')
+  // A program reads the file whatever bytes a comment has, so its values must be masked in that case too.
+  return decodeText(readFileSync(path), { fatal: false }).replace(/\r\n?/g, '\n')
 }

@@ -32,7 +32,7 @@ export function readServiceFile(file: string, baseDir: string): ServiceFile {
       throw new Error(
         `${shownPath} is too large: the limit for a service file is 64 KiB. Keep long texts in other files, and copy them in the "init" step`,
       )
-    const { text } = withPathInErrors(path, () => decodeText(readBounded(path, MAX_SERVICE_FILE_BYTES), 'refuse'))
+    const text = withPathInErrors(path, () => decodeText(readBounded(path, MAX_SERVICE_FILE_BYTES)))
     return { path, stem: basename(path, extname(path)), text }
   } catch (error) {
     throw new ModeLoadError(messageOf(error))

@@ -7,9 +7,9 @@ import type { SettingChange } from '../language/command-ast.ts'
 import { TextDecodingError } from '../util/io/text-decoding.ts'
 import { UsageError } from '../util/usage-error.ts'
 import { readYaml, YamlFileError } from '../util/yaml-reader.ts'
-import { readTextFile } from './encoding-aware-file.ts'
 import { labFolderOf } from './lab-folder.ts'
 import { pathKindOf } from './markdown-files.ts'
+import { readTextFile } from './text-file.ts'
 
 const MAX_BYTES = 100_000
 
@@ -18,7 +18,7 @@ export function readAppFile(file: string): SettingChange[] {
   if (pathKindOf(file) !== 'file') throw new UsageError(`there is no file ${file} that describes the application`)
   if (statSync(file).size > MAX_BYTES) throw new UsageError(`${file} is too large for the description of an application: at most 100 kB`)
   try {
-    const root = readYaml(readTextFile(file).text.replace(/^\uFEFF/, ''))
+    const root = readYaml(readTextFile(file).replace(/^\uFEFF/, ''))
     if (!root.hasKeys) root.fail('the file needs lines like "start: npm start" and "write: POST /orders/{id}"')
     const settings = readApp(root)
     const withDir = { ...settings, 'app-dir': resolve(dirname(file), settings['app-dir'] ?? '.') }

@@ -6,7 +6,6 @@ import { hasApp } from '../application/app-spec.ts'
 import { labContext } from '../lab/context/lab-file-context.ts'
 import { DESCRIBE_THE_APP } from '../language/lab-file/front-matter.ts'
 import { isLabText, type LabContext, parseLab } from '../language/lab-file/lab-file-parser.ts'
-import { firstNonAsciiCommandLine } from '../language/lab-file/lab-file-splitter.ts'
 import { describeLabProblem, type LabProblem, type LabRun, type ParsedLab as LabText } from '../language/lab-file/lab-file-types.ts'
 import { findSkippedBlocks } from '../language/lab-file/malformed-block-finder.ts'
 import { parseMatrix } from '../language/lab-file/matrix.ts'
@@ -17,17 +16,17 @@ import type { Mode } from '../protocol/mode.ts'
 import { PASS_ENV } from '../protocol/program-environment.ts'
 import { locatedMessage } from '../report/formats/scope-phrases.ts'
 import type { LabWarning } from '../report/warning.ts'
-import { SAVE_AS_UTF8, TextDecodingError } from '../util/io/text-decoding.ts'
+import { TextDecodingError } from '../util/io/text-decoding.ts'
 import { displayPath } from '../util/io/user-script-files.ts'
 import { UsageError } from '../util/usage-error.ts'
 import { replacesMissingFile, resolveLabPath, suiteHint } from './bundled-labs.ts'
 import { bundledModesIn, withModes } from './bundled-modes.ts'
-import { readTextFile, type TextFile } from './encoding-aware-file.ts'
 import { mistakesOf } from './lab-mistakes.ts'
 import { findMarkdownFiles, isMarkdown, pathKindOf } from './markdown-files.ts'
 import { LabProtocols, type ParsedWithProtocols } from './protocol-file-loader.ts'
 import { findLabWithoutMode, findMisnamedLab, headOf, type SkippedLab } from './skipped-files.ts'
 import { filterFlagsOf, selectsFile, selectsRun, type TestFilter } from './test-filter.ts'
+import { readTextFile } from './text-file.ts'
 
 export interface LabSource {
   /** The path for display: relative to the working directory, or `-` for standard input. */
@@ -194,11 +193,8 @@ function selectLabs(files: readonly ParsedFile[], selection: LabSelection, ofFil
     messages.add(message)
     return !isRepeat
   }
-  for (const { file, text, foreign, parsed, protocols, isOutline } of files) {
-    const ambiguousLine = foreign ? firstNonAsciiCommandLine(text) : null
-    if (ambiguousLine !== null)
-      problems.push(`${file}:${ambiguousLine}: this line has characters that are not valid UTF-8: ${SAVE_AS_UTF8}`)
-    else if (parsed.ok)
+  for (const { file, text, parsed, protocols, isOutline } of files) {
+    if (parsed.ok)
       sources.push({ file, text, lab: parsed.lab, ...(protocols.length > 0 && { protocols }), ...(isOutline && { isOutline }) })
     else problems.push(...parsed.problems.filter(isNew).map(describeLabProblem))
   }
@@ -252,12 +248,13 @@ function unknownTagMessage(tags: readonly string[], sources: readonly LabSource[
   return `no lab has the tag ${tags.join(' or ')}${close === undefined ? `; available tags: ${known.join(', ') || 'none'}` : `. Did you mean ${close}?`}`
 }
 
-interface LabFile extends TextFile {
+interface LabFile {
   readonly file: string
+  readonly text: string
 }
 
 function readLabFilesAt(named: string, { stdin }: LabSelection, omit: OnOmission): readonly LabFile[] {
-  if (named === '-') return [{ file: '-', text: stdin ?? '', foreign: false }]
+  if (named === '-') return [{ file: '-', text: stdin ?? '' }]
   // An empty path usually comes from an unset shell variable, and would otherwise select every bundled lab.
   if (named === '') throw new UsageError('a path is empty; name a lab file or folder')
   const path = resolveLabPath(named)
@@ -280,19 +277,23 @@ function readLabFilesAt(named: string, { stdin }: LabSelection, omit: OnOmission
 }
 
 /**
- * Reads one lab file. `binary` says whether a binary file, like `._lab.md` from macOS, or a huge document is skipped or is an error.
- * A file that begins like a lab is never skipped. Text that cannot be decoded is always an error.
+ * Reads one lab file. `unreadable` says whether a file that is no valid text, like `._lab.md` from macOS, or a huge document is skipped or
+ * is an error. A file that begins like a lab is never skipped.
  */
-function labFileAt(path: string, binary: 'skip' | 'refuse'): readonly LabFile[] {
+function labFileAt(path: string, unreadable: 'skip' | 'refuse'): readonly LabFile[] {
   try {
-    return [{ file: displayPath(path), ...readTextFile(path) }]
+    return [{ file: displayPath(path), text: readTextFile(path) }]
   } catch (error) {
     if (!(error instanceof TextDecodingError)) throw error
-    const maySkip = binary === 'skip' && (error.kind === 'binary' || error.kind === 'size')
-    // Without its zero bytes and its byte-order mark, the start of a lab in UTF-16 or UTF-32 reads as ASCII.
-    if (maySkip && !isLabText(headOf(path).replace(/[\0\ufffd]/g, ''))) return []
+    if (unreadable === 'skip' && !beginsLikeLab(path)) return []
     throw new UsageError(error.in(displayPath(path)))
   }
+}
+
+function beginsLikeLab(path: string): boolean {
+  // Without its zero bytes and its byte-order mark, the start of a lab in UTF-16 or UTF-32 reads as ASCII.
+  const head = headOf(path).replace(/[\0\ufffd]/g, '')
+  return isLabText(head) || findLabWithoutMode(head) !== null
 }
 
 /** Reads a Markdown file found in a folder. Skips it if it is not a lab, and reports that if it may have been meant as one. */

@@ -30,9 +30,8 @@ describe('bytes to lines', () => {
     await expect(collect([Buffer.from('put å 1\n', 'utf16le')])).rejects.toThrow('UTF-16 without a byte-order mark')
   })
 
-  it('rejects non-UTF-8 characters except in a comment', async () => {
-    await expect(collect([Buffer.from('get a\nput \xe5 1\n', 'latin1')])).rejects.toThrow(/^line 2 is not valid UTF-8/)
-    expect(await collect([Buffer.from('# Gr\xf6\xdfe\nget a', 'latin1')])).toEqual(['# Größe', 'get a'])
+  it('rejects characters that are not UTF-8, and names their line', async () => {
+    await expect(collect([Buffer.from('get a\nput \xe5 1\n', 'latin1')])).rejects.toThrow(/^standard input:2: not UTF-8/)
   })
 
   it('keeps an unterminated last line and rejects an overlong line', async () => {

@@ -61,7 +61,6 @@ it.each<[string, Change]>([
   ['UTF-16', (text) => Buffer.from(`\ufeff${text.replaceAll(',', '\t')}`, 'utf16le')],
   ['quotes and a sep= line', (text) => `sep=,\r\n${text.replace(/[^,\r\n]+/g, '"$&"')}`],
   ['a final separator and CR', (text) => text.replaceAll('\r\n', ',\r')],
-  ['Windows-1252', (text) => Buffer.from(text, 'latin1')],
   ['other line ends and an empty row', (text) => `${text.replaceAll('\r\n', '\n')},,,\n`],
   ['sorted rows', (text) => text.replace(/(José.*\r\n)(.*\r\n)/, '$2$1')],
   ['formatted numbers', (text) => text.replace('007,3,3', '7,3.00,"3"')],
@@ -73,6 +72,7 @@ it.each<[string, Change]>([
 })
 
 it.each<[string, Change]>([
+  ['an encoding that cannot be told', (text) => Buffer.from(text, 'latin1')],
   ['another total', (text) => text.replace('2.5', '3')],
   ['a note', (text) => text.replace('3,3,', '3,3,seen')],
   ['a cell beyond the last column', (text) => text.replace('3,3,', '3,3,,seen')],

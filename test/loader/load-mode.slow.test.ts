@@ -41,9 +41,12 @@ describe('a protocol file', () => {
     ['a.js', `#!/usr/bin/env node\n${esm}`],
     ['a.cjs', `const p = require('splitbrain/protocol').protocol()\nmodule.exports = ${plain}`],
     ['a.mts', Buffer.from(`\ufeff${esm}`, 'utf16le')],
-    ['a.ts', Buffer.from(esm, 'latin1')],
   ])('loads as %s', async (name, content) => {
     expect((await load({ [name]: content })).name).toBe('grüß')
+  })
+
+  it('is refused in an encoding that cannot be told', async () => {
+    await expect(load({ 'a.ts': Buffer.from(esm, 'latin1') })).rejects.toThrow('a.ts:3: not UTF-8')
   })
 
   it('imports files, JSON, and both ESM and CommonJS packages', async () => {

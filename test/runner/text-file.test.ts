@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { updateAnswers } from '../../src/language/answers/answer-update.ts'
-import { editTextFile, readTextFile } from '../../src/runner/encoding-aware-file.ts'
 import { readLabs } from '../../src/runner/lab-loader.ts'
+import { editTextFile, readTextFile } from '../../src/runner/text-file.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'read-text-'))
 const written = (name: string, bytes: Uint8Array): string => {
@@ -12,7 +12,6 @@ const written = (name: string, bytes: Uint8Array): string => {
   writeFileSync(path, bytes)
   return path
 }
-const readText = (path: string): string => readTextFile(path).text
 const lab = (answer: string): string =>
   `---\ntitle: Größe\nmode: raft\n---\nGrüße aus Malmö.\n\n\`\`\`lab\n> put a 1\n> get a\n${answer}\n\`\`\`\nEnde, ohne Zeilenende`
 
@@ -24,7 +23,6 @@ const encodings: readonly [string, (text: string) => Buffer][] = [
   ['mixed line ends', (text) => Buffer.from(text.replace('\n', '\r\n').replace('ö.\n', 'ö.\r\n'))],
   ['UTF-16', (text) => Buffer.from(`\ufeff${text}`, 'utf16le')],
   ['UTF-16, the other way round', (text) => Buffer.from(`\ufeff${text}`, 'utf16le').swap16()],
-  ['Latin-1', (text) => Buffer.from(text, 'latin1')],
 ]
 
 describe('a lab is rewritten in its own encoding', () => {
@@ -33,18 +31,14 @@ describe('a lab is rewritten in its own encoding', () => {
     const [source] = readLabs({ paths: [path], stdin: null, tags: [] })
     expect(source?.lab.title).toBe('Größe')
     const line = lab('2').split('\n').indexOf('> get a') + 1
-    editTextFile(path, readText(path), (text) => updateAnswers(text, [{ line, isExpected: false, patterns: ['1'] }]))
+    editTextFile(path, readTextFile(path), (text) => updateAnswers(text, [{ line, isExpected: false, patterns: ['1'] }]))
     expect(readFileSync(path)).toEqual(encode(lab('1')))
   })
 
-  it('a file is left unchanged if its encoding cannot represent the edit', () => {
-    const bytes = Buffer.from(lab('2'), 'latin1')
-    const path = written('narrow.md', bytes)
-    expect(() => editTextFile(path, readText(path), (text) => `${text} 漢`)).toThrow(
-      /was not updated, because its encoding cannot store the new text: save the file as UTF-8/,
-    )
+  it('a file is left unchanged if it was changed since it was read', () => {
+    const path = written('changed.md', Buffer.from(lab('2')))
     expect(() => editTextFile(path, 'another text', () => '')).toThrow('was changed while the lab ran')
-    expect(readFileSync(path)).toEqual(bytes)
+    expect(readFileSync(path, 'utf8')).toBe(lab('2'))
   })
 
   it('an updated answer in a list or block quote keeps its line prefix', () => {
@@ -57,12 +51,14 @@ describe('a lab is rewritten in its own encoding', () => {
   })
 })
 
-it("non-ASCII letters in a command are refused if the file's encoding is uncertain", () => {
-  const path = written(
-    'keys.md',
-    Buffer.from('---\nmode: raft\n---\n```lab\n> # größer\n> put å one\n> put ä two\n> get å\none\n```\n', 'latin1'),
-  )
-  expect(() => readLabs({ paths: [path], stdin: null, tags: [] })).toThrow(/keys\.md:6: this line has characters that are not valid UTF-8/)
+it('in a folder, a document that is not UTF-8 is skipped, but such a lab is refused with its line', () => {
+  mkdirSync(join(folder, 'narrow'))
+  written('narrow/good.md', Buffer.from(lab('1')))
+  written('narrow/notes.md', Buffer.from('# Größe\n', 'latin1'))
+  const read = () => readLabs({ paths: [join(folder, 'narrow')], stdin: null, tags: [] })
+  expect(read()).toHaveLength(1)
+  written('narrow/keys.md', Buffer.from(lab('1'), 'latin1'))
+  expect(read).toThrow('keys.md:2: not UTF-8')
 })
 
 it('in a folder, a binary file is skipped, but a lab in UTF-32 is refused', () => {
@@ -71,12 +67,7 @@ it('in a folder, a binary file is skipped, but a lab in UTF-32 is refused', () =
   const binary = written('mixed/fork.md', Buffer.from([0, 5, 22, 7, 0, 2, 0, 0, 1]))
   const read = (path: string) => readLabs({ paths: [path], stdin: null, tags: [] })
   expect(read(join(folder, 'mixed'))).toHaveLength(1)
-  expect(() => read(binary)).toThrow('fork.md: has zero bytes')
+  expect(() => read(binary)).toThrow('fork.md:1: has zero bytes')
   written('mixed/wide.md', Buffer.from(Uint32Array.from(lab('1'), (sign) => sign.charCodeAt(0)).buffer))
-  expect(() => read(join(folder, 'mixed'))).toThrow('wide.md: has zero bytes')
-})
-
-it('Windows-1252 has bullets, dashes and curly quotes where Latin-1 has control characters', () => {
-  const bytes = Buffer.from('\x95 [x] \x96 \x97 \x91a\x92 \x93b\x94 \x85 \x80 \x9f \x7f\xa0\xe9', 'latin1')
-  expect(readText(written('windows.md', bytes))).toBe('• [x] – — ‘a’ “b” … € Ÿ \x7f\xa0é')
+  expect(() => read(join(folder, 'mixed'))).toThrow('wide.md:1: has zero bytes')
 })

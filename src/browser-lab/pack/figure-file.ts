@@ -54,7 +54,8 @@ export function readFigure(path: string): { readonly dataUrl: string } | FigureP
   try {
     const bytes = readBounded(path, FIGURE_BYTES.each)
     const type = Object.entries(SIGNATURES).find(([, signature]) => signature.test(bytes.toString('latin1', 0, 12)))?.[0]
-    const problem = type === undefined ? whyNotSvg(decodeText(bytes, 'windows-1252').text) : null
+    // Only the markup is read here. The browser gets the bytes, and decodes them as the XML declaration says.
+    const problem = type === undefined ? whyNotSvg(decodeText(bytes, { fatal: false })) : null
     return problem ?? { dataUrl: `data:image/${type ?? 'svg+xml'};base64,${bytes.toString('base64')}` }
   } catch (error) {
     return error instanceof TextDecodingError ? 'notImage' : 'unreadable'

@@ -3,8 +3,8 @@ import { parse } from 'yaml'
 import { normalizeFrontMatter } from '../../language/lab-file/front-matter-normalizer.ts'
 import { readMarkdown } from '../../language/lab-file/lab-file-splitter.ts'
 import { resolveLabPath } from '../../runner/bundled-labs.ts'
-import { readTextFile } from '../../runner/encoding-aware-file.ts'
 import { findMarkdownFiles, pathKindOf } from '../../runner/markdown-files.ts'
+import { readTextFile } from '../../runner/text-file.ts'
 import { attempt } from '../../util/attempt.ts'
 
 /** Returns the distinct items under a key of the front matter. `paths` are those of `splitbrain run`. */
@@ -17,6 +17,6 @@ export function declaredIn(paths: readonly string[], key: 'tags' | 'mode'): stri
 }
 
 function frontMatterOf(file: string): Readonly<Record<string, unknown>> {
-  const [first] = readMarkdown(readTextFile(file).text)
+  const [first] = readMarkdown(readTextFile(file))
   return first?.kind === 'front' ? parse(normalizeFrontMatter(first.text), { schema: 'failsafe', logLevel: 'silent' }) : {}
 }

@@ -7,7 +7,7 @@ import type { TestOptions } from '../../maelstrom/test-options.ts'
 import { runOptionsOfTest } from '../../maelstrom/test-settings.ts'
 import { workloadOptionsOf } from '../../modes/maelstrom/settings.ts'
 import { workloads } from '../../modes/maelstrom/workloads/index.ts'
-import { readTextFile } from '../../runner/encoding-aware-file.ts'
+import { readTextFile } from '../../runner/text-file.ts'
 import { shellQuote } from '../../util/io/command-hint.ts'
 import { systemReasonOf } from '../../util/io/environment-errors.ts'
 import { UsageError } from '../../util/usage-error.ts'
@@ -116,7 +116,7 @@ function nodeNames({ nodeCount, nodes, node, nodesFile }: MaelstromFlags): reado
 
 function readNames(file: string): readonly string[] {
   try {
-    return splitList(readTextFile(file).text)
+    return splitList(readTextFile(file))
   } catch (error) {
     throw new UsageError(`--nodes-file ${file} cannot be read: ${systemReasonOf(error)}`)
   }

@@ -17,7 +17,7 @@ import { exit } from '../../util/exit-code-table.ts'
 import { readBounded } from '../../util/io/bounded-read.ts'
 import { systemReasonOf } from '../../util/io/environment-errors.ts'
 import { isStoredFile } from '../../util/io/output-guard.ts'
-import { decodeText, TextDecodingError, withBom } from '../../util/io/text-decoding.ts'
+import { decodeText, TextDecodingError } from '../../util/io/text-decoding.ts'
 import { UsageError } from '../../util/usage-error.ts'
 import { type CliContext, printLine } from '../context.ts'
 import { writeOutput } from './output-files.ts'
@@ -178,7 +178,7 @@ function headerOf(table: string): string | undefined {
 export function readTableText(file: string): string {
   const bytes = readTableBytes(file)
   try {
-    return withBom(decodeText(bytes, 'refuse'))
+    return decodeText(bytes, { ignoreBOM: true })
   } catch (error) {
     // A half row may end inside a character, which a streaming decoder holds back.
     const text = attempt(() => new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes, { stream: true }))

@@ -37,9 +37,8 @@ export function writeTotals(context: CliContext, file: string, text: string, ear
 
 function refusalOf(file: string, recordPath: string, ofTable: readonly string[]): string | null {
   const record = attempt(() => readBounded(recordPath).toString().split(/\s+/).filter(Boolean))
-  // A wrong encoding can only make a name differ, and then the file is kept.
-  const rows = attempt(() => readTotalsRows(decodeText(readBounded(file), 'windows-1252').text))
-  if (rows === undefined) return `${file} is not replaced, since it cannot be read as CSV. Rename or delete it, and mark again`
+  const rows = attempt(() => readTotalsRows(decodeText(readBounded(file))))
+  if (rows === undefined) return `${file} is not replaced, since it cannot be read as CSV in UTF-8. Rename or delete it, and mark again`
   const edited = editedRows(rows, [record ?? [], ...ofTable.map(hashesOf)])
   if (edited === null) return null
   const why = record === undefined ? 'it differs from the table of marks, and may have been edited' : 'it has been edited'

@@ -6,8 +6,8 @@ import { statSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { isSchedulePath } from '../../events/saved-steps.ts'
 import { isLabText } from '../../language/lab-file/lab-file-parser.ts'
-import { readTextFile } from '../../runner/encoding-aware-file.ts'
 import { findMarkdownFiles, isMarkdown, pathKindOf } from '../../runner/markdown-files.ts'
+import { readTextFile } from '../../runner/text-file.ts'
 import { attempt } from '../../util/attempt.ts'
 import { rawPath } from '../../util/io/raw-paths.ts'
 
@@ -74,7 +74,7 @@ export class WatchedFiles {
   #isLab(path: string): boolean {
     const stamp = isMarkdown(path) ? stampOf(path) : NO_FILE
     if (stamp === NO_FILE || this.#otherMarkdown.get(path) === stamp) return false
-    const text = attempt(() => readTextFile(path).text)
+    const text = attempt(() => readTextFile(path))
     // A file that is unreadable, or has any front matter, may be a broken lab. The run says what is wrong with it.
     if (text === undefined || text.trimStart().startsWith('---') || isLabText(text)) return true
     this.#otherMarkdown.set(path, stamp)

@@ -1,3 +1,4 @@
+import { unpacked } from '../../util/io/byte-streams.ts'
 import { LineSplitter } from '../../util/io/line-splitter.ts'
 import { decodeStream, TextDecodingError } from '../../util/io/text-decoding.ts'
 import { BadHistory } from '../bad-history-error.ts'
@@ -10,7 +11,7 @@ export interface ChunkParser {
 /** Decodes a file's bytes as text. Throws BadHistory. */
 export async function* decodeHistoryText(bytes: AsyncIterable<Buffer | string>, file: string): AsyncGenerator<string, void> {
   try {
-    yield* decodeStream(bytes, { mayBeTruncated: true })
+    yield* decodeStream(unpacked(bytes), { mayBeTruncated: true })
   } catch (cause) {
     throw cause instanceof TextDecodingError ? new BadHistory(cause.line, cause.why, file) : cause
   }

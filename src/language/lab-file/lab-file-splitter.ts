@@ -34,19 +34,6 @@ export function isLabFence(piece: MarkdownPiece): piece is Fence {
   return piece.kind === 'fence' && /^lab(?:\s|$)/i.test(piece.info)
 }
 
-/**
- * Returns the line number of the first command or answer with non-ASCII text, or null. Other lines are ignored, since wrong decoding there
- * cannot affect the run.
- */
-export function firstNonAsciiCommandLine(text: string): number | null {
-  for (const piece of readMarkdown(text)) {
-    if (!isLabFence(piece)) continue
-    const at = piece.body.findIndex((line) => /[^\x00-\x7f]/.test(line) && !/^\s*>\s*#/.test(line))
-    if (at >= 0) return piece.bodyLine + at
-  }
-  return null
-}
-
 /** Collects the headings, fenced blocks and prose of a lab file in order. Prose is everything else, kept verbatim. */
 class PieceCollector {
   readonly #lines: readonly string[]

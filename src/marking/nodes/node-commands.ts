@@ -2,7 +2,7 @@
 
 import { statSync } from 'node:fs'
 import { challenges } from '../../maelstrom/glomers-challenges.ts'
-import { readTextFile } from '../../runner/encoding-aware-file.ts'
+import { readTextFile } from '../../runner/text-file.ts'
 import { systemReasonOf } from '../../util/io/environment-errors.ts'
 import { rawPath } from '../../util/io/raw-paths.ts'
 import { UsageError } from '../../util/usage-error.ts'
@@ -34,7 +34,7 @@ export function readYamlFile<T>(path: string, name: string, read: (root: Field) 
 }
 
 export function yamlTextOf(path: string): string {
-  return readTextFile(path).text.replace(/^\ufeff/, '')
+  return readTextFile(path).replace(/^\ufeff/, '')
 }
 
 export function readNodeFile(path: string): CommandTable {

@@ -2,13 +2,12 @@
 
 import { type Stats, statSync } from 'node:fs'
 import { basename, dirname, resolve, sep } from 'node:path'
-import { firstNonAsciiCommandLine } from '../../language/lab-file/lab-file-splitter.ts'
-import { readTextFile } from '../../runner/encoding-aware-file.ts'
 import { findMarkdownFiles, isMarkdown, listSubfolders, pathKindOf, stripMarkdownExtension } from '../../runner/markdown-files.ts'
+import { readTextFile } from '../../runner/text-file.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { readBounded } from '../../util/io/bounded-read.ts'
 import { rawPath } from '../../util/io/raw-paths.ts'
-import { SAVE_AS_UTF8, TextDecodingError } from '../../util/io/text-decoding.ts'
+import { TextDecodingError } from '../../util/io/text-decoding.ts'
 import { displayPath } from '../../util/io/user-script-files.ts'
 import { UsageError } from '../../util/usage-error.ts'
 import { sanitiseLine } from '../mark-row.ts'
@@ -139,16 +138,16 @@ function hasTodo(text: string): boolean {
 }
 
 /** Safari saves a link as a binary property list, which holds the URL in ASCII. */
-function readText(path: string): { readonly text: string; readonly foreign: boolean } {
+function readText(path: string): string {
   const bytes = /\.webloc$/i.test(path) ? readBounded(path, MAX_FILE_BYTES).toString('latin1') : ''
-  return bytes.startsWith('bplist') ? { text: bytes.replace(/[^ -~]/g, ' '), foreign: false } : readTextFile(path)
+  return bytes.startsWith('bplist') ? bytes.replace(/[^ -~]/g, ' ') : readTextFile(path)
 }
 
 function fileMatches(path: string, matches: (text: string) => boolean): boolean {
   const stats = statOf(path)
   if (stats === null || typeof stats === 'string' || !stats.isFile() || stats.size > MAX_FILE_BYTES) return false
   try {
-    return matches(readText(path).text)
+    return matches(readText(path))
   } catch {
     // An unreadable file gets its own row or warning, and must not stop the class.
     return false
@@ -171,12 +170,8 @@ function readContent(path: string, { extension, repair, takesLinks }: Submission
   if (stats.size > MAX_FILE_BYTES)
     return refuse(PLACEHOLDERS.large(stats.size), `it has ${stats.size} bytes; the limit is ${MAX_FILE_BYTES}`)
   try {
-    const { text: saved, foreign } = readText(path)
-    if (saved.includes('\0')) return noText
-    const text = repair(saved)
-    const badLine = foreign ? firstNonAsciiCommandLine(text) : null
-    if (badLine === null) return { ok: true, text }
-    return refuse(PLACEHOLDERS.encoding(badLine), `line ${badLine} is not valid UTF-8: ${SAVE_AS_UTF8}`)
+    const text = readText(path)
+    return text.includes('\0') ? noText : { ok: true, text: repair(text) }
   } catch (error) {
     if (error instanceof TextDecodingError)
       return error.kind === 'binary'

@@ -177,7 +177,7 @@ function readText(file: string): string {
     const stats = statSync(file, { throwIfNoEntry: false }) ?? refuse(`there is no ${file}`)
     if (!stats.isFile()) refuse(`${file} is not a file`)
     if (stats.size > MAX_SCHEDULE_BYTES) refuse(`${file} is too large: a schedule file has at most ${MAX_SCHEDULE_BYTES / 2 ** 20} MB`)
-    return decodeText(readBounded(file, MAX_SCHEDULE_BYTES), 'refuse').text
+    return decodeText(readBounded(file, MAX_SCHEDULE_BYTES))
   } catch (error) {
     if (error instanceof ScheduleFileError) throw error
     return refuse(error instanceof TextDecodingError ? error.in(file) : `cannot read ${file}: ${systemReasonOf(error)}`)

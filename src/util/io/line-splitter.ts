@@ -14,8 +14,6 @@ interface LineOptions {
   readonly offset?: number
   /** Whether CR and CRLF also end a line, as LF does. Offsets then count CRLF as one character. */
   readonly universalNewlines?: boolean
-  /** Decodes a line of bytes. The default is UTF-8. */
-  readonly decode?: (bytes: Buffer) => string
 }
 
 /** The default limit on line length. No event that the lab writes is longer than this. */
@@ -74,14 +72,10 @@ export class LineSplitter {
 
   #takeLine(terminatorLength: 0 | 1): Line {
     const offset = this.#offset
-    const text = this.isOverlong ? null : this.#holdsBytes ? this.#decode(Buffer.from(this.#partial, 'latin1')) : this.#partial
+    const text = this.isOverlong ? null : this.#holdsBytes ? Buffer.from(this.#partial, 'latin1').toString() : this.#partial
     this.#offset += this.#length + terminatorLength
     this.#partial = ''
     this.#length = 0
     return { offset, next: this.#offset, text }
-  }
-
-  #decode(bytes: Buffer): string {
-    return this.#options.decode?.(bytes) ?? bytes.toString()
   }
 }

@@ -6,6 +6,7 @@ import { lstatSync, readlinkSync, readSync, type Stats, statSync } from 'node:fs
 import { basename, dirname, isAbsolute } from 'node:path'
 import type { OutputKind } from './output-kinds.ts'
 import { rawPath } from './raw-paths.ts'
+import { encodingOf } from './text-decoding.ts'
 import { withOpenFile } from './with-open-file.ts'
 
 export interface Output {
@@ -116,8 +117,8 @@ function beginningOf(path: string): string | null {
   try {
     const length = withOpenFile(path, 'r', (fd) => readSync(fd, buffer))
     // Git or an editor may have added a byte-order mark, or changed the line endings. Excel saves "Unicode text" as UTF-16.
-    const isUtf16 = length >= 2 && buffer.readUInt16LE(0) === 0xfeff
-    return new TextDecoder(isUtf16 ? 'utf-16le' : 'utf-8').decode(buffer.subarray(0, length)).replaceAll('\r\n', '\n')
+    const beginning = buffer.subarray(0, length)
+    return new TextDecoder(encodingOf(beginning)).decode(beginning).replaceAll('\r\n', '\n')
   } catch {
     return null
   }

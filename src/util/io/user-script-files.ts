@@ -26,9 +26,8 @@ export function withPathInErrors<T>(path: string, read: () => T): T {
   }
 }
 
-/** Reads a source file. Falls back to Windows-1252, since scripts with comments in that encoding are common. */
 export function readScript(path: string): string {
-  return withPathInErrors(path, () => decodeText(readBounded(path), 'windows-1252').text)
+  return withPathInErrors(path, () => decodeText(readBounded(path)))
 }
 
 const IMPLIED_EXTENSIONS = ['.ts', '.mts', '.js', '.mjs', '.tsx', '.jsx', '.cts', '.cjs', '.json']

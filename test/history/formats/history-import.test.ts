@@ -55,7 +55,7 @@ describe('notations', () => {
 
   test.each<[string, string | Buffer, string]>([
     ['Latin-1', Buffer.from(lines(REGISTER), 'latin1'), 'h:4: not UTF-8, so its characters cannot be read reliably'],
-    ['UTF-16 without a mark', Buffer.from(lines(REGISTER), 'utf16le'), 'h: has zero bytes'],
+    ['UTF-16 without a mark', Buffer.from(lines(REGISTER), 'utf16le'), 'h:1: has zero bytes'],
     ['half a gzip file', gzipSync(lines(REGISTER)).subarray(0, 50), 'h: is a damaged or incomplete gzip file'],
     ['no history at all', 'time;client;value\n1;2;3\n', 'h:1: not JSON, not EDN, and not a Jepsen log line: time;client;value'],
     ['a broken line', `${lines(REGISTER)}{"process":1,\n${lines(REGISTER)}`, 'h:7: not JSON'],

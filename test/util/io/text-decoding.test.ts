@@ -1,7 +1,8 @@
 import { gzipSync } from 'node:zlib'
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { decodeStream, decodeText, encodeText, type StreamOptions, TextDecodingError } from '../../../src/util/io/text-decoding.ts'
+import { unpacked } from '../../../src/util/io/byte-streams.ts'
+import { decodeStream, decodeText, encodingOf, type StreamOptions, TextDecodingError } from '../../../src/util/io/text-decoding.ts'
 import { codePoint } from '../../code-point.ts'
 
 const le = (text: string): Buffer => Buffer.from(text, 'utf16le')
@@ -19,7 +20,7 @@ async function* chunksOf(bytes: Buffer, size: number): AsyncGenerator<Buffer> {
 
 async function streamed(bytes: Buffer, size = 1 << 16, options: StreamOptions = {}): Promise<string> {
   let text = ''
-  for await (const piece of decodeStream(chunksOf(bytes, size), options)) text += piece
+  for await (const piece of decodeStream(unpacked(chunksOf(bytes, size)), options)) text += piece
   return text
 }
 
@@ -27,18 +28,20 @@ describe.each(ENCODINGS)('%s', (_, encode) => {
   it.each(['', 'a', 'Tromsø café\r\n', 'Привет, мир\nкак дела\n', '東京 大阪 京都\n一二三四五六七八九十\n', 'ok 😀😀\n', 'a\ufffdb'])(
     'reads %j',
     async (text) => {
-      const decoded = decodeText(encode(text), 'refuse')
-      expect(decoded.text).toBe(text)
-      expect(encodeText(decoded)).toEqual(encode(text))
+      expect(decodeText(encode(text))).toBe(text)
       expect(await streamed(gzipSync(encode(text)), 1)).toBe(text)
     },
   )
 
   it('decodes the same text for any chunk boundaries', async () => {
     const start = 'plain text\n'.repeat(400)
-    const property = fc.property(fc.string({ unit: codePoint }), fc.integer({ min: 1, max: 9 }), async (end, size) => {
-      expect(await streamed(encode(start + end), size)).toBe(start + end)
-    })
+    const property = fc.property(
+      fc.string({ unit: codePoint.filter((sign) => sign !== '\0') }),
+      fc.integer({ min: 1, max: 9 }),
+      async (end, size) => {
+        expect(await streamed(encode(start + end), size)).toBe(start + end)
+      },
+    )
     await fc.assert(property, { numRuns: 8 })
   })
 })
@@ -57,23 +60,27 @@ describe('non-text input', () => {
     ['UTF-32BE', utf32('abc 😀\n').swap32(), 'has zero bytes'],
     ['a zip archive', Buffer.from('PK\x03\x04\x14\0\0\0\b'), 'has zero bytes'],
     ['a picture', Buffer.from('\x89PNG\r\n\x1a\n\0\0\0\rIHDR\0\0\0\x01\0\0\0\x01\x08\x06\0\0\0', 'latin1'), 'has zero bytes'],
-    ['zeros', Buffer.alloc(100), 'has zero bytes'],
+    ['Windows-1252', Buffer.from('\x93caf\xe9\x94', 'latin1'), 'line 1: not UTF-8'],
+    ['UTF-16 appended to UTF-8', Buffer.concat([Buffer.from('some words\n'.repeat(900)), le('abc\n')]), 'line 901: has zero bytes'],
   ])('%s is refused', async (_, bytes, why) => {
-    expect(() => decodeText(bytes, 'refuse')).toThrow(why)
-    await expect(streamed(bytes, 5)).rejects.toThrow(why)
+    expect(() => decodeText(bytes)).toThrow(why)
+    await expect(streamed(bytes, 64)).rejects.toThrow(why)
   })
 
   it('gzip is rejected if it is damaged, compressed twice, or decoded without streaming', async () => {
     const packed = gzipSync('some words\n'.repeat(1000))
     await expect(streamed(packed.subarray(0, -9), 7)).rejects.toThrow('damaged or incomplete gzip')
-    await expect(streamed(gzipSync(packed))).rejects.toThrow('is compressed')
-    expect(() => decodeText(packed, 'windows-1252')).toThrow('is compressed')
+    await expect(streamed(gzipSync(packed))).rejects.toThrow('an archive')
+    expect(() => decodeText(packed)).toThrow('an archive')
   })
 
   it('any bytes either throw TextDecodingError or round-trip unchanged', async () => {
-    const property = fc.property(fc.uint8Array({ maxLength: 40 }), (bytes) => {
+    const property = fc.property(fc.constantFrom([], [0xff, 0xfe], [0xfe, 0xff]), fc.uint8Array({ maxLength: 12 }), (mark, body) => {
+      const bytes = Uint8Array.of(...mark, ...body)
       try {
-        expect(encodeText(decodeText(bytes, 'windows-1252'))).toEqual(Buffer.from(bytes))
+        const text = decodeText(bytes, { ignoreBOM: true })
+        const again = { 'utf-8': Buffer.from(text), 'utf-16le': le(text), 'utf-16be': le(text).swap16() }
+        expect(again[encodingOf(bytes)]).toEqual(Buffer.from(bytes))
       } catch (error) {
         if (!(error instanceof TextDecodingError)) throw error
       }
@@ -82,18 +89,15 @@ describe('non-text input', () => {
   })
 })
 
-it('falls back to Windows-1252 only when asked', () => {
-  expect(decodeText(Buffer.from('\x93caf\xe9\x94', 'latin1'), 'windows-1252')).toEqual({
-    text: '“café”',
-    encoding: 'windows-1252',
-    bom: false,
-  })
+it('names the line of an invalid byte, wherever a chunk divides the characters and line ends before it', async () => {
+  const bytes = Buffer.concat([Buffer.from('東京😀\r\n'.repeat(30)), Buffer.from('caf\xe9 au lait\n', 'latin1')])
+  for (let size = 1; size < 60; size++) await expect(streamed(bytes, size)).rejects.toMatchObject({ kind: 'encoding', line: 31 })
 })
 
-it('a log is still read as UTF-8 with a stray NUL, trailing NULs or a truncated last character', async () => {
-  for (const text of [`${'some words\n'.repeat(10)}a \0\n`, `${'some words\n'.repeat(10)} \0\n`, `some words\n${'\0'.repeat(200)}`])
-    expect(await streamed(Buffer.from(text))).toBe(text)
-  expect(await streamed(Buffer.from('aø').subarray(0, -1), 1, { mayBeTruncated: true })).toBe('a\ufffd')
+it('a log is still read with zeros or a truncated character at its end', async () => {
+  const text = `some words\n${'\0'.repeat(200)}`
+  expect(await streamed(Buffer.from(text))).toBe(text)
+  expect(await streamed(Buffer.from('aø').subarray(0, -1), 1, { mayBeTruncated: true })).toBe('a')
 })
 
 it.each([false, true])('closes its source when the reader stops early (gzip: %s)', async (packed) => {
@@ -106,7 +110,7 @@ it.each([false, true])('closes its source when the reader stops early (gzip: %s)
         closed()
       }
     }
-    const pieces = decodeStream(endless())
+    const pieces = decodeStream(unpacked(endless()))
     pieces
       .next()
       .then(({ value }) => expect(value).toMatch(/^some words/))

@@ -6,7 +6,7 @@ import { parseDocument, visit } from 'yaml'
 import { filesNamedBy, foldersOfSharedPrograms, type LeftOutFile, type NamedFile, type NamedFiles } from '../../../drivers/named-files.ts'
 import { addNamedFiles } from '../../../drivers/run-credentials.ts'
 import { printCommand } from '../../../language/command-parts.ts'
-import { readTextFile } from '../../../runner/encoding-aware-file.ts'
+import { readTextFile } from '../../../runner/text-file.ts'
 import type { Credentials } from '../../../secrets/credentials.ts'
 import { attempt } from '../../../util/attempt.ts'
 import { writeFileAtomically } from '../../../util/io/atomic-write.ts'
@@ -48,7 +48,7 @@ export interface ReportFolder {
 export function reportFolderOf(input: BugReportInput, check: string): ReportFolder | null {
   const { recording, lab, project } = input
   const source = recording.mode.driver === 'service' ? recording.mode.source : undefined
-  const yaml = source && attempt(() => readTextFile(source.path).text)
+  const yaml = source && attempt(() => readTextFile(source.path))
   const service = yaml === undefined ? undefined : attempt(() => withoutComments(yaml))
   if (source === undefined || service === undefined) return null
   const serviceDir = dirname(source.path)

@@ -58,11 +58,12 @@ const many = Buffer.from('oak\r\n'.repeat(3_000))
 test.each<[string, Buffer, string]>([
   ['Latin-1', Buffer.from('oak\ncaf\xe9\n', 'latin1'), 'text.txt:2: not UTF-8'],
   ['an invalid byte in a later task', Buffer.concat([many, Buffer.from([0xe9, 10])]), 'text.txt:3001: not UTF-8'],
-  ['a zero in a later task', Buffer.concat([many, Buffer.from('oak\n', 'utf16le')]), 'text.txt:3001: has a zero byte'],
+  ['a zero in a later task', Buffer.concat([many, Buffer.from('oak\n', 'utf16le')]), 'text.txt:3001: has zero bytes'],
+  ['zeros at the end', Buffer.concat([many, Buffer.alloc(9)]), 'text.txt:3001: has a zero byte'],
   ['truncated UTF-16', utf16('oak\nelm').subarray(0, -1), 'text.txt:2: not valid UTF-16'],
   ['truncated gzip', gzipSync(many).subarray(0, -9), 'text.txt: is a damaged or incomplete gzip file'],
-  ['a zip archive', Buffer.from('PK\x03\x04\x14\0\0\0oak'), 'text.txt: has zero bytes'],
-  ['binary data', Buffer.from([0, 1, 2, 3, 0, 0, 4]), 'text.txt: has zero bytes'],
+  ['a zip archive', Buffer.from('PK\x03\x04\x14\0\0\0oak'), 'text.txt:1: has zero bytes'],
+  ['binary data', Buffer.from([0, 1, 2, 3, 0, 0, 4]), 'text.txt:1: has zero bytes'],
 ])('%s is refused with the name of the file', async (_, bytes, message) => {
   await expect(linesOf(bytes, 4_000)).rejects.toThrow(message)
 })

@@ -1,8 +1,9 @@
 /** Divides a job's input into splits, one per map task. A split is one or more ranges of whole lines. */
 import { accessSync, constants, fstatSync, readSync } from 'node:fs'
 import { basename, dirname } from 'node:path'
+import { HEAD_BYTES, isGzip } from '../../../../util/io/byte-streams.ts'
 import { systemReasonOf } from '../../../../util/io/environment-errors.ts'
-import { encodingOf, HEAD_BYTES, isGzip } from '../../../../util/io/text-decoding.ts'
+import { encodingOf } from '../../../../util/io/text-decoding.ts'
 import { withPathInErrors } from '../../../../util/io/user-script-files.ts'
 import { withOpenFile } from '../../../../util/io/with-open-file.ts'
 import { type JobConfig, MAX_MAPS } from '../../mapreduce/messages.ts'
@@ -53,7 +54,7 @@ function checkOutput(out: string | null): void {
   if (pathExists(out)) throw new Error(`${out} already exists: delete it, or give another name as out=`)
 }
 
-/** Returns an input range that covers the whole file. Throws BadText if the first bytes are neither text nor gzip. */
+/** Returns an input range that covers the whole file. */
 function wholeRange(path: string): InputRange {
   return withOpenFile(path, 'r', (file) => {
     const buffer = Buffer.allocUnsafe(HEAD_BYTES)

@@ -1,10 +1,11 @@
 /** Reads the lines of a job's input files. LF, CRLF and CR each end a line, as in Hadoop. */
 import { closeSync, createReadStream, openSync, readSync } from 'node:fs'
-import { ChunkDecoder, decodeStream, TextDecodingError, type UnicodeEncoding, withoutBom } from '../../../../util/io/text-decoding.ts'
+import { unpacked } from '../../../../util/io/byte-streams.ts'
+import { decodeStream, type Encoding, TextDecodingError } from '../../../../util/io/text-decoding.ts'
 import { displayPath, toReadError } from '../../../../util/io/user-script-files.ts'
 
 /** A byte range [from, to) of whole lines in a file. A gzip file cannot be split, so its range is the whole file. */
-export type InputRange = readonly [path: string, from: number, to: number, format: UnicodeEncoding | 'gzip']
+export type InputRange = readonly [path: string, from: number, to: number, format: Encoding | 'gzip']
 
 /** Limit on line length, so that input without line breaks cannot exhaust memory. */
 const MAX_LINE_CHARACTERS = 64 * 1_048_576
@@ -15,7 +16,7 @@ const SCAN_BYTES = 65_536
 const [LF, CR] = [10, 13]
 
 /** Returns the offset of the first line start at or after `at`, or else the file size. `at` must be past the first character. */
-export function nextLineStart(path: string, at: number, size: number, encoding: UnicodeEncoding): number {
+export function nextLineStart(path: string, at: number, size: number, encoding: Encoding): number {
   const width = encoding === 'utf-8' ? 1 : 2
   const buffer = Buffer.allocUnsafe(SCAN_BYTES)
   const unitAt = (i: number): number => (encoding === 'utf-16be' ? buffer.readUInt16BE(i) : buffer.readUIntLE(i, width))
@@ -59,11 +60,9 @@ async function linesBefore([path, from, , format]: InputRange): Promise<number> 
 
 async function* textOf([path, from, to, format]: InputRange): AsyncGenerator<string> {
   const bytes = createReadStream(path, { start: from, end: to - 1 })
-  if (format === 'gzip') return yield* decodeStream(bytes)
-  const decoder = new ChunkDecoder(format)
-  for await (const chunk of bytes) yield decoder.write(chunk as Buffer)
+  if (format === 'gzip') return yield* decodeStream(unpacked(bytes))
+  yield* decodeStream(bytes, { encoding: format })
   if (bytes.bytesRead < to - from) throw new TextDecodingError('encoding', 0, 'became shorter while the job ran: run the job again')
-  yield decoder.end()
 }
 
 async function* splitLines(texts: AsyncIterable<string>): AsyncGenerator<readonly string[]> {
@@ -87,4 +86,8 @@ async function* splitLines(texts: AsyncIterable<string>): AsyncGenerator<readonl
   }
   const last = withoutBom(partialLine)
   if (last !== '') yield [last]
+}
+
+function withoutBom(line: string): string {
+  return line.startsWith('\ufeff') ? line.slice(1) : line
 }
