@@ -11,7 +11,7 @@ import { code, list, paragraphs, sentence, text } from './markdown.ts'
 const EXIT_MEANINGS: Record<keyof typeof exit, string> = {
   passed: 'passed or valid. For `mark`: marking worked, whatever the points',
   failed:
-    'a lab failed, a rule was violated, or a protocol threw. For `sim` also: `--coverage` missed a situation, a deliberate bug escaped, or a transcript differs',
+    'a lab failed, a rule was violated, or a protocol threw. For `sim` also: `--coverage` missed a situation, or a deliberate bug escaped',
   usage: 'a wrong flag, or a file that cannot be read or has an error, such as a misspelt command',
   environment: 'the machine failed (ports, processes, a full disk), every lab was skipped, or a student is not marked',
   unknown:

@@ -1,18 +1,16 @@
 /** The command `splitbrain sim`: checks that its flags fit together, and runs the simulator. */
 
-import { dirname } from 'node:path'
 import type { Command } from 'commander'
 import type { RunDescription } from '../../events/simulated-run-data.ts'
 import { openFindingFolder } from '../../lab/run/recording/run-folder.ts'
 import { loadSchedule } from '../../modes/load-schedule.ts'
-import { loadSimulatedMode, withSimulation } from '../../modes/load-simulation.ts'
+import { withSimulation } from '../../modes/load-simulation.ts'
 import { packageVersion } from '../../package.ts'
 import { isMachineMode, needsMachinesMessage } from '../../protocol/machine-mode.ts'
 import type { Mode, Settings } from '../../protocol/mode.ts'
 import { checkOutFolder, saveRun } from '../../report/recording/simulated-run-writer.ts'
 import type { SaveArgs } from '../../sim/cli/save-run.ts'
 import { runScheduleCommand } from '../../sim/cli/schedule-command.ts'
-import { runTranscriptCommand } from '../../sim/cli/transcript-command.ts'
 import { exit } from '../../util/exit-code-table.ts'
 import { type CliContext, printLine, printLines, untilInterrupt, withStopSignal } from '../context.ts'
 import { modeFromFlag } from '../flags/mode-flag.ts'
@@ -21,7 +19,7 @@ import { checkWritable, writeOutputOrPrint } from '../output/output-files.ts'
 import { ProgressLine } from '../output/progress-line.ts'
 import { warningRule, withWarnings } from './sim-warnings.ts'
 
-const NOT_FOR_SEARCH = ['trace', 'allBugs', 'coverage', 'scenario', 'transcript'] as const
+const NOT_FOR_SEARCH = ['trace', 'allBugs', 'coverage', 'scenario'] as const
 const SCHEDULE_FLAGS = ['schedule', 'mode', 'bug', 'out', 'save', 'watch', 'strict', 'no-strict']
 
 /** In a terminal, a trace scrolls its summary away. The summary is then printed again, as the last thing on the screen. */
@@ -54,14 +52,13 @@ interface SimOptions extends Pick<SaveArgs, 'onSummary'> {
 async function runSim(context: CliContext, sim: Command, { settings, loadedMode, onSummary }: SimOptions): Promise<number> {
   const { seed, ...others } = sim.opts<SimFlags>()
   const flags = seed === undefined ? others : { ...others, seeds: seed }
-  const { transcript, bug, nodes, scenario, out, save, json, jobs, shard, trace = false, minimise = false, allBugs = false } = flags
+  const { bug, nodes, scenario, out, save, json, jobs, shard, trace = false, minimise = false, allBugs = false } = flags
   const print = (text: string): void => printLine(flags.json === '-' ? context.stderr : context.stdout, text)
   const conflict = flags.for === undefined ? undefined : NOT_FOR_SEARCH.find((name) => flags[name] !== undefined)
   if (conflict !== undefined)
     sim.error(
       `error: --for starts a search, which cannot be combined with ${sim.options.find((option) => option.attributeName() === conflict)?.long}`,
     )
-  if (transcript !== undefined) return runTranscriptCommand(transcript, (name) => loadSimulatedMode(name, dirname(transcript)), print)
   const saving = {
     print,
     onSummary,

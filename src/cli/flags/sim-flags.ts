@@ -27,7 +27,6 @@ export interface SimFlags extends StrictFlag {
   readonly allBugs?: true
   readonly coverage?: true
   readonly repeatAll?: true
-  readonly transcript?: string
   readonly shard?: CiSlice
   readonly json?: string
   readonly stage?: string
@@ -74,7 +73,6 @@ export function addSimFlags(command: Command): void {
         .argParser(parseTime)
         .implies({ minimise: true }),
     )
-    .option('--transcript <file>', 'run a transcript of commands, and report where the output differs')
     .option('--all-bugs', `run every deliberate bug until a rule catches it (seeds ${ALL_BUGS_SEEDS} by default)`)
   addStrictFlags(command)
 }

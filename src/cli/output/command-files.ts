@@ -81,8 +81,7 @@ export const COMMAND_FILES: Readonly<Record<string, CommandFiles>> = {
   sim: {
     outputs: { '--json': fileOrStdout(outputKinds.json), '--save': file(outputKinds.schedule), '--out': savedRunFolder },
     keeps: ['--save', '--out'],
-    inputs: ['--mode', '--schedule', '--transcript', '--key'],
-    dryRuns: ['--transcript'],
+    inputs: ['--mode', '--schedule', '--key'],
     inFolder: FOLDER_SCHEDULE,
   },
   explore: {

@@ -52,7 +52,7 @@ export interface InvariantChecker {
   /** Called before the run, with a function that queries any node at any time, and one that reads the simulator's clock. */
   attach?(inspect: (node: EndpointId, query: InspectQuery) => unknown, nowUs: () => number): void
   /**
-   * Turns off the checks that abort a run just before a node sends a wrong vote or reply, so that a transcript can show the consequences.
+   * Turns off the checks that abort a run just before a node sends a wrong vote or reply, so that a test can show the consequences.
    */
   skipEarlyChecks?(): void
   onStep(step: NodeStep): void

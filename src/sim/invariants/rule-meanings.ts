@@ -1,4 +1,4 @@
-/** What the simulator's rules require. Their names are stored in schedules and transcripts, and many are too short to explain a failure. */
+/** What the simulator's rules require. Their names are stored in schedules, and many are too short to explain a failure. */
 import { usesProtocolApi } from '../../protocol/machine-mode.ts'
 import type { Mode } from '../../protocol/mode.ts'
 

@@ -3,15 +3,14 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { loadSimulatedMode } from '../../../src/modes/load-simulation.ts'
-import { playTranscript } from '../../../src/sim/transcript/player.ts'
+import { playTranscript } from './player.ts'
 
 const FOLDER = 'test/fixtures/transcripts'
 
 test.each(readdirSync(FOLDER).filter((name) => name.endsWith('.txt')))('%s', async (name) => {
   const file = join(FOLDER, name)
   const text = readFileSync(file, 'utf8')
-  const played = (await playTranscript(text, loadSimulatedMode)).text
+  const played = await playTranscript(text)
   if (process.env.REWRITE === '1') writeFileSync(file, played)
   else expect(played).toBe(text)
 })

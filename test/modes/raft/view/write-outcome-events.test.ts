@@ -1,11 +1,10 @@
 /** Tests the events that tell the user whether an unanswered write was later committed or deleted. */
 import { expect, test } from 'vitest'
-import { loadSimulatedMode } from '../../../../src/modes/load-simulation.ts'
-import { playTranscript } from '../../../../src/sim/transcript/player.ts'
+import { playTranscript } from '../../../sim/transcript/player.ts'
 
 async function fates(...commands: readonly string[]): Promise<readonly string[]> {
   const start = ['cluster nodes=3 check-quorum=off', 'elect n1', 'put city Oslo via=n1']
-  const { text } = await playTranscript([...start, ...commands, 'wait 500ms', '----', ''].join('\n'), loadSimulatedMode)
+  const text = await playTranscript([...start, ...commands, 'wait 500ms', '----', ''].join('\n'))
   return text.split('\n').filter((row) => /^n\d (?:deleted|committed) /.test(row))
 }
 

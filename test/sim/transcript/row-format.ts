@@ -1,6 +1,6 @@
 /** Formats nodes, messages and logs for transcripts. Rows have no timestamps, so they change only when the protocol does. */
-import type { EndpointId } from '../../protocol/machine.ts'
-import type { InvariantChecker, NodeStep } from '../invariants/invariant-checker.ts'
+import type { EndpointId } from '../../../src/protocol/machine.ts'
+import type { InvariantChecker, NodeStep } from '../../../src/sim/invariants/invariant-checker.ts'
 
 /**
  * Formats a message as in `n1 > n2 append term=1 prevIndex=0 prevTerm=0 commit=0 entries=1`. Lists and byte arrays show only their length.

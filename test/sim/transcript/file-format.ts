@@ -1,6 +1,5 @@
 /**
- * Parses and writes transcripts: text files with comments, commands and, after a line of dashes, the expected output. They serve as both
- * lessons and tests.
+ * Parses and writes transcripts: text files with comments, commands and, after a line of dashes, the expected output. See README.md.
  *
  *     # Two of three disks have it: that is a majority.
  *     put city Oslo
@@ -19,7 +18,7 @@ const DASHES = '----'
 
 /** Parses a transcript into stanzas (commands with their expected output). No line is lost, so `writeTranscript` reproduces the text. */
 export function readTranscript(text: string): readonly Stanza[] {
-  const lines = text.replace(/^\uFEFF/, '').split(/\r\n|\r|\n/)
+  const lines = text.split('\n')
   const stanzas: Stanza[] = []
   for (let at = 0; at < lines.length;) {
     const before: string[] = []
