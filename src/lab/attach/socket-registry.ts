@@ -47,15 +47,12 @@ export function socketName(pid: number, number: number): string {
   return `${pid}-${number}-${pidNamespaceId()}.sock`
 }
 
-const SOCKET_NAME = /^(\d{1,10})-(\d{1,6})(?:-([0-9a-f]{8}))?\.sock$/
+const SOCKET_NAME = /^(\d{1,10})-(\d{1,6})-([0-9a-f]{8})\.sock$/
 
-/**
- * Extracts the pid and lab number from a socket path; null for another pid namespace or a non-lab file. Old names without a namespace count
- * as local.
- */
+/** Extracts the pid and lab number from a socket path; null for another pid namespace or a non-lab file. */
 export function parseSocketName(path: string): { readonly pid: number; readonly number: number } | null {
   const found = SOCKET_NAME.exec(basename(path))
-  if (found === null || (found[3] ?? pidNamespaceId()) !== pidNamespaceId()) return null
+  if (found === null || found[3] !== pidNamespaceId()) return null
   return { pid: Number(found[1]), number: Number(found[2]) }
 }
 

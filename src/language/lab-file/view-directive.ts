@@ -15,8 +15,6 @@ export function viewKeyOf(name: ViewName): string {
 
 /** Returns the view named by a `# view: NAME` comment, or null for any other comment, even prose that starts with `view:`. */
 export function parseViewDirective(comment: string, modes: readonly Mode[]): ViewName | null {
-  const written = /^view:\s*(\w+)\s*$/.exec(comment.toLowerCase())?.[1] ?? ''
-  // `parts` is the earlier name of the view `shards`.
-  const name = written === 'parts' ? 'shards' : written
+  const name = /^view:\s*(\w+)\s*$/.exec(comment.toLowerCase())?.[1] ?? ''
   return SHARED_VIEW_KEYS.has(name) || modes.some(({ display: { banner } = {} }) => banner?.keeps?.word === name) ? name : null
 }

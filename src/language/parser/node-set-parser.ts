@@ -27,14 +27,14 @@ const COMMON_WORDS: readonly SetWord[] = [
 ]
 
 const REPLICA_WORDS: readonly SetWord[] = [
-  ['replica(K,1)', 'the first replica of a key; replica(K,2) the second. Also: home(K,1)'],
-  ['replicas(K)', 'the nodes that keep a key. Also: homes(K)'],
+  ['replica(K,1)', 'the first replica of a key; replica(K,2) the second'],
+  ['replicas(K)', 'the nodes that keep a key'],
   ['fallback(K)', 'the nodes that now accept writes of key K for a replica that is down'],
 ]
 
 type ReplicaSetKind = 'home' | 'homes' | 'fallback'
 
-/** The node set keywords that take a key, as in `replica(K,1)`. `home` and `homes` are old names of `replica` and `replicas`. */
+/** The node set keywords that take a key, as in `replica(K,1)`. The labs that the first two releases saved have `home` and `homes`. */
 export const REPLICA_SET_KINDS: ReadonlyMap<string, ReplicaSetKind> = new Map([
   ['replica', 'home'],
   ['replicas', 'homes'],

@@ -10,6 +10,7 @@ import { type LabTarget, parseLabTarget } from '../../../src/dashboard/connectio
 import { LabWatcher } from '../../../src/dashboard/connection/lab-reconnector.ts'
 import { snapshotText } from '../../../src/dashboard/text-snapshot.ts'
 import { AttachServer } from '../../../src/lab/attach/attach-server.ts'
+import { socketName } from '../../../src/lab/attach/socket-registry.ts'
 import { LineSplitter } from '../../../src/util/io/line-splitter.ts'
 import { scene } from '../../dashboard/scene-fixtures.ts'
 import { eventually } from '../../wait.ts'
@@ -78,7 +79,7 @@ describe('the lab watcher', () => {
   })
 
   it('distinguishes a killed lab from one that ended normally', async () => {
-    const path = join(folder, `${process.pid}-900.sock`)
+    const path = join(folder, socketName(process.pid, 900))
     await fake(path, (socket) => {
       socket.write(hello({ pid: 4242 }))
       setTimeout(() => socket.destroy(), 20)
@@ -103,7 +104,7 @@ describe('the lab watcher', () => {
   })
 
   it('removes the stale socket of a lab whose PID was reused', async () => {
-    const stale = join(folder, `${process.pid}-800.sock`)
+    const stale = join(folder, socketName(process.pid, 800))
     writeFileSync(stale, '')
     expect(await following().connect()).toMatch(/ECONNREFUSED/)
     expect(existsSync(stale)).toBe(false)
@@ -118,7 +119,7 @@ describe('the lab watcher', () => {
 
   it('skips a newer lab that is unresponsive', async () => {
     await lab('awake')
-    await fake(join(folder, `${process.pid}-901.sock`), () => {})
+    await fake(join(folder, socketName(process.pid, 901)), () => {})
     const follower = following()
     expect(await follower.connect()).toBeNull()
     await eventually(() => expect(follower.view.snapshot?.folder).toBe('awake'), 10)
@@ -186,12 +187,12 @@ describe('a text snapshot of a lab that sends only its hello', () => {
   const take = () => snapshotText({ folder, target: { kind: 'newest' }, wait: false, style: { colour: false, ascii: true } })
 
   it('gives up when the lab ends', async () => {
-    await fake(join(folder, `${process.pid}-900.sock`), (socket) => socket.end(hello({})))
+    await fake(join(folder, socketName(process.pid, 900)), (socket) => socket.end(hello({})))
     expect(await take()).toEqual({ missing: 'the lab ended before it sent its state' })
   })
 
   it('gives up when the lab stays silent', async () => {
-    await fake(join(folder, `${process.pid}-900.sock`), (socket) => socket.write(hello({})))
+    await fake(join(folder, socketName(process.pid, 900)), (socket) => socket.write(hello({})))
     expect(await take()).toEqual({ missing: 'the lab has not sent its state; its process may be suspended' })
   })
 })

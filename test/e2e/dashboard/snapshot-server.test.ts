@@ -10,7 +10,7 @@ import { attachToLab } from '../../../src/dashboard/connection/lab-connection.ts
 import type { AttachMessage, AttachSnapshot } from '../../../src/lab/attach/attach-protocol.ts'
 import { type AttachableLab, AttachServer } from '../../../src/lab/attach/attach-server.ts'
 import { openDashboardEndpoint } from '../../../src/lab/attach/dashboard-socket.ts'
-import { liveSockets } from '../../../src/lab/attach/socket-registry.ts'
+import { liveSockets, socketName } from '../../../src/lab/attach/socket-registry.ts'
 import { fullScene, scene } from '../../dashboard/scene-fixtures.ts'
 import { start } from '../../start.ts'
 import { eventually } from '../../wait.ts'
@@ -156,7 +156,7 @@ describe('the socket folder', () => {
     const dead = start(process.execPath, ['-e', ''])
     await once(dead, 'exit')
     await opened()
-    const stale = join(folder, `${dead.pid}-1.sock`)
+    const stale = join(folder, socketName(dead.pid, 1))
     writeFileSync(stale, '')
     writeFileSync(join(folder, 'notes.txt'), 'not ours')
     await opened()

@@ -21,7 +21,6 @@ import {
   canonicalValue,
   columnOf,
   type FragmentedTable,
-  isHashed,
   type TableFragment,
   textOrderAdvice,
 } from '../../../../models/tables/table-schema.ts'
@@ -45,7 +44,7 @@ export function* select(context: StatementContext, text: string): StatementRun {
   const { table, bug } = context
   const query = parseSelectQuery(table, text)
   if (typeof query === 'string') return statementFailure('malformed', query)
-  const { where, ranges, show } = query
+  const { where, show } = query
   const why = validateRow(table, where)
   if (why !== null) return statementFailure('malformed', why)
   const asked = fragmentsAskedBy(table, query, bug)
@@ -64,12 +63,9 @@ export function* select(context: StatementContext, text: string): StatementRun {
     return partialResult(formatUnanswered(context, unanswered, answers), rows, show, count)
   const cells = rows.map(([, row]) => formatRowCells(row, show))
   const lines = cells.length === 0 ? ['no rows'] : alignColumns([show, ...cells])
-  const shards = formatShards(context, asked)
-  // Labs compare whole answers, and those of earlier releases have no line of shards. Their kinds of select get it as a note.
-  const isInAnswer = ranges.length > 0 || isHashed(table)
-  const note = [...(isInAnswer ? [] : [shards]), ...textColumnAdvice(query, scanned)].join('; ')
-  const value = [...lines, ...(isInAnswer ? [shards] : []), count].join('\n')
-  return { outcome: 'ok', value, facts: factsOf(rows, show, count), ...(note !== '' && { note }) }
+  const note = [formatShards(context, asked), ...textColumnAdvice(query, scanned)].join('; ')
+  const value = [...lines, count].join('\n')
+  return { outcome: 'ok', value, facts: factsOf(rows, show, count), note }
 }
 
 /** Formats `shards: p16 on g1 (0..49.99), p48 on g2 (50..)`. */
