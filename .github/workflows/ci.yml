@@ -17,7 +17,7 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 5
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
         with:
           # The check needs the tags, and the commits of earlier releases.
           fetch-depth: 0
@@ -33,18 +33,18 @@ jobs:
     env:
       SPLITBRAIN_KEEP_SCRATCH: 1
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
         with:
           # The base of the branch chooses the slice.
           fetch-depth: 0
-      - uses: actions/setup-node@v6
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
       - if: matrix.parts == 'slice'
         uses: mamba-org/setup-micromamba@v3
       - run: bash .ci/run ${{ matrix.parts }}
       - if: failure()
-        uses: actions/upload-artifact@v6
+        uses: actions/upload-artifact@v7
         with:
           name: runs-${{ matrix.parts }}
           path: |
@@ -56,8 +56,8 @@ jobs:
     runs-on: macos-latest
     timeout-minutes: 45
     steps:
-      - uses: actions/checkout@v6
-      - uses: actions/setup-node@v6
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
       - run: npm ci --no-audit --no-fund
@@ -77,8 +77,8 @@ jobs:
       NEEDS_CONDA: ${{ contains(fromJSON('["e2e", "labs", "course"]'), matrix.part) }}
       # SPLITBRAIN_CORPORA is not set: the published histories are not in this repository, so their tests are skipped.
     steps:
-      - uses: actions/checkout@v6
-      - uses: actions/setup-node@v6
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
       - if: env.NEEDS_CONDA == 'true'
@@ -95,7 +95,7 @@ jobs:
       - run: bash .ci/install-servers --full ${{ matrix.part }} && npm ci
       - run: npm run test:full -- ${{ matrix.part }}
       - if: failure()
-        uses: actions/upload-artifact@v6
+        uses: actions/upload-artifact@v7
         with:
           name: runs-${{ matrix.part }}
           path: |
