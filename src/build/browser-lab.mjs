@@ -4,6 +4,7 @@ import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import { build } from 'esbuild'
+import { forBrowsers } from './browser-options.mjs'
 import { convertChunks } from './commonjs-chunks.mjs'
 import { licenceNotices } from './licence-notices.mjs'
 
@@ -87,7 +88,8 @@ async function buildWorker(options, programs, folder) {
 export async function buildBrowserLab({ common, programs, folder }) {
   const options = {
     ...common,
-    ...{ platform: 'browser', target: 'es2022', mainFields: ['browser', 'main', 'module'], sourcemap: false },
+    ...forBrowsers,
+    mainFields: ['browser', 'main', 'module'],
     minifyIdentifiers: common.minifyWhitespace,
   }
   const [worker, ui] = await Promise.all([

@@ -5,6 +5,7 @@ import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, utimesS
 import { basename, join, resolve } from 'node:path'
 import { build } from 'esbuild'
 import { buildBrowserLab } from './browser-lab.mjs'
+import { forBrowsers } from './browser-options.mjs'
 import { convertChunks } from './commonjs-chunks.mjs'
 import { embeddedFiles, embedScripts } from './embedded-scripts.mjs'
 import { mendInk } from './ink-patches.mjs'
@@ -202,13 +203,10 @@ const results = await Promise.all([
   }),
   build({
     ...common,
+    ...forBrowsers,
     entryPoints: ['src/report/page/browser/main.ts'],
     outfile: `${draft}/page-script.mjs`,
-    platform: 'browser',
-    target: 'es2022',
     format: 'iife',
-    // The script is embedded in each report, which must not refer to another file.
-    sourcemap: false,
   }),
   buildRunViewer({ common, folder: draft }),
   buildBrowserLab({

@@ -3,6 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import { build } from 'esbuild'
+import { forBrowsers } from './browser-options.mjs'
 import { licenceNotices } from './licence-notices.mjs'
 
 /** The viewer lives in a shadow tree, whose host takes the place of the page's root. */
@@ -14,15 +15,13 @@ function forShadowTree(style) {
 export async function buildRunViewer({ common, folder }) {
   const result = await build({
     ...common,
+    ...forBrowsers,
     entryPoints: ['src/browser-lab/ui/viewer/main.tsx'],
     outdir: folder,
-    platform: 'browser',
-    target: 'es2022',
     format: 'iife',
     globalName: 'runViewer',
     jsxImportSource: 'preact',
     minifyIdentifiers: common.minifyWhitespace,
-    sourcemap: false,
     write: false,
   })
   const output = (ending) => result.outputFiles.find(({ path }) => path.endsWith(ending)).text

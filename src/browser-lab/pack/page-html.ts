@@ -6,6 +6,7 @@ import { packageVersion } from '../../package.ts'
 import { bundlePath } from '../../util/io/bundle-paths.ts'
 import { BROWSER_LAB_BEGINNING } from '../../util/io/output-kinds.ts'
 import { scriptHash } from '../../util/io/script-hash.ts'
+import { OLD_BROWSER_NOTICE, OLD_BROWSER_SCRIPT } from '../../util/old-browser-notice.ts'
 import { DATA_IDS, type PageContent, type PageFigure } from './page-content.ts'
 
 interface BuiltShell {
@@ -52,11 +53,12 @@ export function pageHtml(content: Omit<PageContent, 'build' | 'notices'>, figure
   const data = (id: string, gzipped: Buffer): string => `<script id="${id}" type="application/gzip">${gzipped.toString('base64')}</script>`
   return [
     BROWSER_LAB_BEGINNING,
-    `<meta http-equiv="Content-Security-Policy" content="${policyFor([script, firstScript])}"/>`,
+    `<meta http-equiv="Content-Security-Policy" content="${policyFor([script, firstScript, OLD_BROWSER_SCRIPT])}"/>`,
     '<meta name="viewport" content="width=device-width, initial-scale=1"/><meta name="color-scheme" content="light dark"/>',
     '<meta name="referrer" content="no-referrer"/>',
     `<title>Splitbrain</title><style>${style}</style></head>`,
-    '<body><noscript>Splitbrain needs JavaScript. It runs in your browser, and sends nothing anywhere.</noscript><div id="app"></div>',
+    '<body><noscript>Splitbrain needs JavaScript. It runs in your browser, and sends nothing anywhere.</noscript>',
+    `${OLD_BROWSER_NOTICE}<script>${OLD_BROWSER_SCRIPT}</script><div id="app"></div>`,
     data(DATA_IDS.worker, worker),
     `<script id="first">${firstScript}</script>`,
     data(DATA_IDS.content, gzipSync(JSON.stringify({ ...content, build, notices }), { level: 9 })),

@@ -2,6 +2,7 @@
  * The first code in the page's worker. It makes the worker resemble a thread of Node, and starts the session from the page's chunks. The
  * simulated computer then loads the same chunks again, as it does in Node.
  */
+import './polyfills.ts'
 import { Buffer } from 'buffer/index.js'
 import type { Members } from '../../simulated-host/platform.ts'
 import { PACKAGE_FOLDER } from '../pack/page-content.ts'

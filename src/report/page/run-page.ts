@@ -8,7 +8,7 @@ import { describeSimulation, simulationFlags } from '../formats/simulation-phras
 import type { ReportData } from '../recording/model.ts'
 import { simulationOf } from '../recording/recorded-simulation.ts'
 import { notesOfSuite } from '../run-notes.ts'
-import { pageScript, pageScriptHashes } from './browser-script.ts'
+import { OLD_BROWSER_CHECK, pageScript, pageScriptHashes } from './browser-script.ts'
 import { EMPTY_HTML, type Html, html, jsonInScript } from './html.ts'
 import { applicationOutputSection } from './sections/application-output.ts'
 import { causeSection } from './sections/cause.ts'
@@ -65,7 +65,7 @@ export function renderRunPage(recording: ReportData, tooLarge: number | null = n
 ${securityPolicy(pageScriptHashes())}
 <style>${PAGE_STYLES}</style></head>
 <body><a class="skip" href="#verdicts">To the verdicts</a>
-${HATCH_PATTERNS}
+${OLD_BROWSER_CHECK}${HATCH_PATTERNS}
 ${header(recording, title)}
 <main>${causeSection(recording.explanation)}${failedLines(recording)}
 ${warningsSection(recording.result?.warnings ?? [], { strict: recording.result?.strict === true })}${noteParagraphs(recording.result == null ? [] : notesOfSuite(recording.result))}${scenario === undefined ? null : html`<p class="note">The seed chose this scenario: ${scenario}.</p>`}

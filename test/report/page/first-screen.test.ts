@@ -14,7 +14,7 @@ it('opens on the rule, the setting and the shrunk steps, and keeps their text as
   const first = /<section id="cause".*?<\/section>/s.exec(page)?.[0] ?? ''
   expect(page.indexOf(first)).toBe(page.indexOf('<section'))
   expect(() => parseXml(first)).not.toThrow()
-  expect(page.match(/<script/g)).toHaveLength(2)
+  expect(page.match(/<script/g)).toHaveLength(3)
   for (const words of ['Violated: fresh &lt;/script', '<code>reads: any</code>', 'to n2, not delivered: copy {value:', 'store.ts:12'])
     expect(first).toContain(words)
   expect(first).toContain('shrunk from 5000 to 37 steps')

@@ -34,7 +34,7 @@ describe('the page of a run', () => {
   })
 
   it('keeps a key that looks like a script as text', () => {
-    expect(page.match(/<script/g)).toHaveLength(2)
+    expect(page.match(/<script/g)).toHaveLength(3)
     expect(page).not.toContain('alert(1)</script>')
     expect(page).toContain('&lt;/script&gt;&lt;script&gt;alert(1)')
     expect(page).toContain('\\u003c/script>')
