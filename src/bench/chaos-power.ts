@@ -130,9 +130,5 @@ function failureTest(baseDir: string): FailureTest {
     const request = { ...once, stdin, baseDir, simulated: true, runSimulated: runSimulatedLab }
     return exitOfRun(await runLabs(request, () => {}, new AbortController().signal)) === exit.failed
   }
-  return (lab) => {
-    const result = known.get(lab) ?? fails(lab)
-    known.set(lab, result)
-    return result
-  }
+  return (lab) => known.getOrInsertComputed(lab, () => fails(lab))
 }

@@ -28,13 +28,9 @@ export async function onOwnCluster<Result>(
   work: (lab: Lab, execute: Execute) => Promise<Result>,
 ): Promise<Result> {
   signal.throwIfAborted()
-  const lab = await Lab.open({ ...options, realTime: true }, undefined, signal)
-  try {
-    await waitUntilReady(lab, signal)
-    return await work(lab, (line) => executeOwnCommand(lab, line, signal))
-  } finally {
-    await lab.close()
-  }
+  await using lab = await Lab.open({ ...options, realTime: true }, undefined, signal)
+  await waitUntilReady(lab, signal)
+  return await work(lab, (line) => executeOwnCommand(lab, line, signal))
 }
 
 export async function executeOwnCommand(lab: Pick<Lab, 'do'>, line: string, signal: AbortSignal): Promise<void> {

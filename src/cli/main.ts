@@ -10,7 +10,7 @@ import { packagePath } from '../package.ts'
 import { compareIds, isNode } from '../protocol/endpoint-ids.ts'
 import { exitOfError } from '../report/exit-codes.ts'
 import { maskedError } from '../secrets/credentials.ts'
-import { messageOf } from '../util/error-message.ts'
+import { firstErrorOf, messageOf } from '../util/error-message.ts'
 import { exit } from '../util/exit-code-table.ts'
 import { commandHint, shellQuote } from '../util/io/command-hint.ts'
 import { EnvironmentFailure } from '../util/io/environment-errors.ts'
@@ -63,7 +63,8 @@ async function runCommand(argv: readonly string[], baseContext: CliContext): Pro
     const code = await dispatch(words, context)
     pending?.finish()
     return code
-  } catch (error) {
+  } catch (thrown) {
+    const error = firstErrorOf(thrown)
     const message = maskedError(messageOf(error), context.env)
     pending?.fail(error, message)
     if (error instanceof CommanderError || error instanceof OutputRefused) context.watcher?.reportBadFlags()

@@ -80,15 +80,11 @@ export function selectFiles({ id }: DataFolder, entries: readonly Entry[], isNam
 /** Opens a listed file, and makes sure that no other process has put something else in its place. */
 export async function withEntry<T>(dir: string, entry: Entry, access: 'read' | 'write', use: (file: FileHandle) => Promise<T>): Promise<T> {
   const { O_RDONLY, O_RDWR, O_NOFOLLOW, O_NONBLOCK } = constants
-  const file = await open(join(dir, entry.path), (access === 'read' ? O_RDONLY : O_RDWR) | O_NOFOLLOW | O_NONBLOCK)
-  try {
-    const { dev, ino } = await file.stat()
-    if (dev !== entry.stats.dev || ino !== entry.stats.ino)
-      throw new FileFaultRefused(`${entry.path} was replaced by another program while the command ran`)
-    return await use(file)
-  } finally {
-    await file.close()
-  }
+  await using file = await open(join(dir, entry.path), (access === 'read' ? O_RDONLY : O_RDWR) | O_NOFOLLOW | O_NONBLOCK)
+  const { dev, ino } = await file.stat()
+  if (dev !== entry.stats.dev || ino !== entry.stats.ino)
+    throw new FileFaultRefused(`${entry.path} was replaced by another program while the command ran`)
+  return await use(file)
 }
 
 /** Writes the data of all files to the disk, as the kernel does some time after a write. */

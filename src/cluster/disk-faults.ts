@@ -10,7 +10,7 @@ import { tornRange } from '../runtime/node/wal/torn-tail.ts'
 import { listSegmentFiles, markPath, type SegmentFile, truncateSegments } from '../runtime/process/disk/segment-files.ts'
 import { messageOf } from '../util/error-message.ts'
 import { EnvironmentFailure } from '../util/io/environment-errors.ts'
-import { withOpenFile } from '../util/io/with-open-file.ts'
+import { openFile } from '../util/io/open-file.ts'
 
 /** The layout of one stream of the write-ahead log. All fields are byte offsets in the stream. */
 export interface StreamExtent {
@@ -81,7 +81,8 @@ export function flipBit(node: EndpointId, dataDir: string, random: Random): void
   const at = random.between(from, to - 1)
   const segment = segments.findLast(({ offset }) => offset <= at)
   assert(segment !== undefined, 'each byte is in a segment')
-  withOpenFile(segment.path, 'r+', (fd) => flipBitAt(fd, at - segment.offset, random))
+  using file = openFile(segment.path, 'r+')
+  flipBitAt(file.fd, at - segment.offset, random)
 }
 
 /** Flips a random bit of the byte at `offset`, and returns the bit's number. */

@@ -69,15 +69,11 @@ async function recreate(root: string, { path, stats, bytes }: SavedEntry): Promi
     await chmod(place, stats.mode & PERMISSION_BITS)
     return lchown(place, stats.uid, stats.gid)
   }
-  const file = await open(place, 'wx', 0o600)
-  try {
-    await file.writeFile(bytes)
-    await file.truncate(stats.size)
-    await file.chown(stats.uid, stats.gid)
-    await file.chmod(stats.mode & PERMISSION_BITS)
-  } finally {
-    await file.close()
-  }
+  await using file = await open(place, 'wx', 0o600)
+  await file.writeFile(bytes)
+  await file.truncate(stats.size)
+  await file.chown(stats.uid, stats.gid)
+  await file.chmod(stats.mode & PERMISSION_BITS)
 }
 
 /** Returns the absolute path, after checking that no folder on it has become a link. */

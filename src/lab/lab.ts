@@ -26,8 +26,7 @@ import { leaderLabelsOf } from '../protocol/leader-labels.ts'
 import { addTotals, type DilationTotals, NO_DILATION } from '../report/dilation.ts'
 import type { EarlierCluster } from '../report/earlier-clusters.ts'
 import type { Exercised } from '../report/exercised.ts'
-import { CleanupStack } from '../util/cleanup-stack.ts'
-import { messageOf } from '../util/error-message.ts'
+import { firstErrorOf, messageOf } from '../util/error-message.ts'
 import { commandHintForAnyFolder } from '../util/io/command-hint.ts'
 import { LinkedAbortSignal } from '../util/io/linked-abort-signal.ts'
 import { runWhenUnlocked } from '../util/io/mutexes.ts'
@@ -253,7 +252,7 @@ export class Lab implements LabPort {
     const key = accessedKeyOf(command)
     if (key !== null) run.sceneTracker.noteAccessedKey(key)
     const guard = blocksInput === true ? new EndlessWaitGuard(run, command) : null
-    const linkedSignal = new LinkedAbortSignal(this.#stopping.signal, signal, guard?.signal)
+    using linkedSignal = new LinkedAbortSignal(this.#stopping.signal, signal, guard?.signal)
     try {
       const origin = { author, commandId, line: fileLine, scripted }
       const work = this.#trackPending(command, this.perform(command, linkedSignal.signal, origin), author)
@@ -268,7 +267,6 @@ export class Lab implements LabPort {
       return answer
     } finally {
       guard?.release()
-      linkedSignal.release()
     }
   }
 
@@ -498,25 +496,27 @@ export class Lab implements LabPort {
     return this.#closing
   }
 
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close()
+  }
+
   async #close(): Promise<void> {
     await this.#resets.waitForUnlock()
     // If a reset failed, the old run has already ended and written its result.
     const ended = this.#run.ending.aborted
     await this.#run.endSlowMotion()
     let judged: readonly AlwaysResult[] = []
-    const closers = new CleanupStack()
-    closers.push(
-      () => this.#dashboard?.close(),
-      async () => (ended ? this.#run.close() : endSession(this.#run, await this.#sessionRecord(judged))),
-      () => this.#stopping.abort(),
-      () => this.session.stopRepeating(),
-      async () => {
-        const run = this.#run
-        if (ended) this.always.close()
-        else judged = (await this.always.finish({ patient: false })).filter(({ brokenIn }) => brokenIn === null || brokenIn === run)
-      },
-    )
-    await closers.close()
+    const closers = new AsyncDisposableStack()
+    closers.defer(() => this.#dashboard?.close())
+    closers.defer(async () => (ended ? this.#run.close() : endSession(this.#run, await this.#sessionRecord(judged))))
+    closers.defer(() => this.#stopping.abort())
+    closers.defer(() => void this.session.stopRepeating())
+    closers.defer(async () => {
+      const run = this.#run
+      if (ended) this.always.close()
+      else judged = (await this.always.finish({ patient: false })).filter(({ brokenIn }) => brokenIn === null || brokenIn === run)
+    })
+    await closers.disposeAsync().catch((error) => Promise.reject(firstErrorOf(error)))
   }
 
   /** Ends the cluster's background work, and returns what the session adds to the cluster's result. */

@@ -68,9 +68,7 @@ const atLoad = perComputer(() => ({ marks: new Map<string, number>() }))
 function runningTimeline(): Timeline {
   const key = runningProcess()
   if (key === null) return new Timeline(() => 0, atLoad.marks)
-  const timeline = timelines.get(key) ?? new Timeline(handlerSources.nowMs, new Map(atLoad.marks))
-  timelines.set(key, timeline)
-  return timeline
+  return timelines.getOrInsertComputed(key, () => new Timeline(handlerSources.nowMs, new Map(atLoad.marks)))
 }
 
 function refuseCallback(): never {

@@ -61,8 +61,6 @@ export class TransactionGenerator {
     let fromLast = 0
     while (this.#random.chance(0.5)) fromLast += 1
     const index = keyCount - 1 - (fromLast % keyCount)
-    const slot = this.#slots.get(index) ?? { key: index, writes: 0 }
-    this.#slots.set(index, slot)
-    return slot
+    return this.#slots.getOrInsertComputed(index, () => ({ key: index, writes: 0 }))
   }
 }

@@ -233,8 +233,7 @@ export class NetworkPlan {
     validateImpairment(rules)
     const links = linksBetween(as, bs, oneWay)
     if (links.size === 0) throw new PlanError('both-sides', 'the command "link" needs two different nodes or clients')
-    const impairments = this.#impairments.get(owner) ?? new LinkImpairments()
-    this.#impairments.set(owner, impairments)
+    const impairments = this.#impairments.getOrInsertComputed(owner, () => new LinkImpairments())
     impairments.add({ sides: sidesOf(as, bs, oneWay), links, rules })
   }
 

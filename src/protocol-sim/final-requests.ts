@@ -182,8 +182,7 @@ export class FinalRequests {
    */
   ofKey(f: string, key: string, client: Id): NextRequest | null {
     const drawSample = (at: number): ClientRequest => this.#workload.draw(client, seededRandom(`${this.#seed}/keys/${at}`))
-    const samples = this.#samples.get(client) ?? []
-    this.#samples.set(client, samples)
+    const samples = this.#samples.getOrInsert(client, [])
     for (let at = 0; at < DRAWS.keys; at++) {
       if (at === samples.length) {
         const op = toOp(drawSample(at), client, 0, this.#program)

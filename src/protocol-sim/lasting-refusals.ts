@@ -45,13 +45,10 @@ const remembered = new WeakMap<object, Map<string, boolean>>()
 /** Whether the operation can be refused for good in this way without a fault. */
 export function lastsWithoutFaults(mode: object, refusal: Refusal, given: FaultyRun): boolean {
   const run = { ...given, requests: roundUp(given.requests, MIN_REQUESTS), lengthUs: roundUp(given.lengthUs, MIN_LENGTH_US) }
-  const answers = remembered.get(mode) ?? new Map<string, boolean>()
-  remembered.set(mode, answers)
+  const answers = remembered.getOrInsertComputed(mode, () => new Map())
   if (answers.size >= MAX_REMEMBERED) answers.clear()
   const question = JSON.stringify([refusal, run])
-  const lasts = answers.get(question) ?? runControls(refusal, run)
-  answers.set(question, lasts)
-  return lasts
+  return answers.getOrInsertComputed(question, () => runControls(refusal, run))
 }
 
 /** Doubles `least` until it reaches the value, so that similar runs ask the same question. */

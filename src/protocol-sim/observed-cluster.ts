@@ -365,8 +365,7 @@ export class ObservedCluster {
       this.#unsynced.delete(id)
       return false
     }
-    const steps = this.#unsynced.get(id) ?? []
-    this.#unsynced.set(id, steps)
+    const steps = this.#unsynced.getOrInsert(id, [])
     const hasWritten = steps.at(-1)?.position !== upTo
     steps.push({ position: upTo, record: hasWritten ? record : undefined, events, escaped: sends.some(({ waits }) => !waits) })
     return hasWritten

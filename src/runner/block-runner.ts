@@ -124,7 +124,7 @@ export class BlockRunner {
 
   async #runStep(block: BlockState, step: LabStep): Promise<void> {
     const { lab } = this.#options
-    const linkedSignal = new LinkedAbortSignal(this.#options.signal, block.stopped)
+    using linkedSignal = new LinkedAbortSignal(this.#options.signal, block.stopped)
     const { signal } = linkedSignal
     const { run, session } = lab
     const { clock } = run
@@ -161,7 +161,6 @@ export class BlockRunner {
     } catch (error) {
       failBlockWithError(block, error)
     } finally {
-      linkedSignal.release()
       unlisten()
     }
   }

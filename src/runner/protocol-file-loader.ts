@@ -39,9 +39,7 @@ export class LabProtocols {
       const real = found.source?.path ?? path
       // Results are listed by mode name, so if two protocol files use the same name, the later one is named by its path instead.
       const isTaken = [...named.values()].some(({ name }) => name === found.name)
-      const mode = named.get(real) ?? (isTaken ? { ...found, name: written } : found)
-      named.set(real, mode)
-      return mode
+      return named.getOrInsertComputed(real, () => (isTaken ? { ...found, name: written } : found))
     }
     const withFiles = { ...context, protocolAt, appFileAt: (path: string) => appFileOfLab(file, path) }
     const parsed = parseLab(text, file, withFiles)

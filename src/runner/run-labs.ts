@@ -24,7 +24,6 @@ import { exit } from '../util/exit-code-table.ts'
 import { LinkedAbortSignal } from '../util/io/linked-abort-signal.ts'
 import { UsageError } from '../util/usage-error.ts'
 import { resolveLabPath } from './bundled-labs.ts'
-import { editTextFile } from './text-file.ts'
 import { failuresOf, isSameTest, type SeededTest, writeFailedTests } from './failed-tests.ts'
 import { labFolderOf } from './lab-folder.ts'
 import { type LabSelection, type LabSource, loadLabs, modeOf } from './lab-loader.ts'
@@ -35,6 +34,7 @@ import { howToRunReal, runSimulatedSuite } from './simulated-suite.ts'
 import { runSuite } from './single-lab-runner.ts'
 import { TaskOrder, type Turn } from './task-order.ts'
 import { loadTests } from './test-loader.ts'
+import { editTextFile } from './text-file.ts'
 
 export interface RunLabsRequest extends Omit<LabSelection, 'update'>, LabTaskOptions, RoundOptions {
   readonly jobs: number
@@ -211,17 +211,17 @@ function hasAllAnswers({ file, lab }: LabSource, suites: readonly SuiteResult[])
 }
 
 /** Each task listens to a signal of its own, since Node warns about more than ten listeners on one. */
-function runInTurn(
+async function runInTurn(
   task: SuiteTask,
   { inTurn, dropped }: Turn,
   request: RunLabsRequest,
   report: (event: RunEvent) => void,
   signal: AbortSignal,
 ): Promise<TaskOutcome> {
-  const stopping = new LinkedAbortSignal(signal, dropped)
+  using stopping = new LinkedAbortSignal(signal, dropped)
   const onUnmasked = (result: SuiteResult): void => inTurn(() => request.onUnmasked?.(result))
   const onEvent = (event: RunEvent): void => inTurn(() => report(event))
-  return runTask(task, { ...request, onUnmasked }, onEvent, stopping.signal).finally(() => stopping.release())
+  return await runTask(task, { ...request, onUnmasked }, onEvent, stopping.signal)
 }
 
 async function runTask(

@@ -1,9 +1,11 @@
 /** Recognises files that were probably meant as labs, but that the run of a folder does not take for one. */
-import { closeSync, openSync, readSync } from 'node:fs'
+
+import { readSync } from 'node:fs'
 import { isLabText } from '../language/lab-file/lab-file-parser.ts'
 import { isLabFence, readMarkdown } from '../language/lab-file/lab-file-splitter.ts'
 import { findSkippedBlocks } from '../language/lab-file/malformed-block-finder.ts'
 import { MODE_NAMES } from '../modes/mode-table.ts'
+import { openFile } from '../util/io/open-file.ts'
 import { rawPath } from '../util/io/raw-paths.ts'
 import { findFrontMatter, splitLines } from '../util/markdown/front-matter.ts'
 import { nearestWord } from '../util/nearest-word.ts'
@@ -54,13 +56,9 @@ function isMisspeltMode(line: string): boolean {
 /** Returns an empty text for a file that cannot be read: nothing suggests that it is a lab. */
 export function headOf(path: string): string {
   try {
-    const descriptor = openSync(rawPath(path), 'r')
-    try {
-      const bytes = Buffer.alloc(HEAD_BYTES)
-      return bytes.toString('utf8', 0, readSync(descriptor, bytes))
-    } finally {
-      closeSync(descriptor)
-    }
+    using file = openFile(rawPath(path), 'r')
+    const bytes = Buffer.alloc(HEAD_BYTES)
+    return bytes.toString('utf8', 0, readSync(file.fd, bytes))
   } catch {
     return ''
   }

@@ -104,6 +104,7 @@ export class Files {
       read: async (buffer: Uint8Array, ...range: unknown[]) => ({ buffer, bytesRead: await method('read')(buffer, ...range) }),
       write: async (buffer: Uint8Array, ...range: unknown[]) => ({ buffer, bytesWritten: await method('write')(buffer, ...range) }),
       close: () => this.#later(close),
+      [Symbol.asyncDispose]: () => this.#later(close),
     })
   }
 

@@ -33,6 +33,10 @@ class Timer {
     this.#event.run = null
   }
 
+  [Symbol.dispose](): void {
+    this.close()
+  }
+
   hasRef(): boolean {
     return this.#hasRef
   }

@@ -107,8 +107,7 @@ export class LiveObject implements ObjectRunner {
 
   #perform({ handlers, realm, me, endpoint }: Started, object: unknown, op: Op): void {
     if (handlers.request === undefined) return
-    const entry = this.#unanswered.get(op.id) ?? { ...op }
-    this.#unanswered.set(op.id, entry)
+    const entry = this.#unanswered.getOrInsertComputed(op.id, () => ({ ...op }))
     whenResolved(handlers.request(object, realm.adopt(op), me), (value) => {
       const { step } = endpoint
       if (this.#unanswered.get(op.id) !== entry) return

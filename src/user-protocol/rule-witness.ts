@@ -42,8 +42,7 @@ export function witnessOfRule(definition: Definition, name: string, run: Run): R
     if (!needed.has(item) && !needsAllProcesses) return []
     const { id } = item as ObservedProcess
     if (copies.has(item)) return [copies.get(item) as typeof item]
-    const reads = fields.get(id) ?? { innermost: new Map(), outer: new Set() }
-    fields.set(id, reads)
+    const reads = fields.getOrInsertComputed(id, () => ({ innermost: new Map(), outer: new Set() }))
     const copy = recordingReads(item, '', reads)
     copies.set(item, copy)
     return [copy]

@@ -62,8 +62,7 @@ export class EmittedEvents {
     const text = JSON.stringify(event)
     if (this.#seen.has(text)) return false
     this.#seen.add(text)
-    const events = this.#byType.get(event.type) ?? []
-    this.#byType.set(event.type, events)
+    const events = this.#byType.getOrInsert(event.type, [])
     events.push(event)
     return true
   }

@@ -4,9 +4,21 @@ export function globMatches(pattern: string, text: string): boolean {
   return compileGlob(pattern)(text)
 }
 
-/** Each literal part takes its earliest place in the text, so the matcher never backtracks. */
+/** Whether a part of the text matches. */
+export function containsGlob(pattern: string, text: string): boolean {
+  return matcherOf(['', ...literalPartsOf(pattern), ''])(text)
+}
+
 export function compileGlob(pattern: string): (text: string) => boolean {
-  const [first = '', ...middle] = pattern.split(/(?<!\\)\*/).map((part) => part.replaceAll('\\*', '*'))
+  return matcherOf(literalPartsOf(pattern))
+}
+
+function literalPartsOf(pattern: string): string[] {
+  return pattern.split(/(?<!\\)\*/).map((part) => part.replaceAll('\\*', '*'))
+}
+
+/** Each literal part takes its earliest place in the text, so the matcher never backtracks. */
+function matcherOf([first = '', ...middle]: readonly string[]): (text: string) => boolean {
   const last = middle.pop()
   if (last === undefined) return (text) => text === first
   return (text) => {

@@ -30,9 +30,9 @@ export function membersOf(value: unknown): [string, unknown][] {
 }
 
 /** Returns undefined if the text is no JSON. */
-export function parseJson(text: string): unknown {
+export function parseJson(text: string, reviver?: Parameters<typeof JSON.parse>[1]): unknown {
   try {
-    return JSON.parse(text.replace(/^\uFEFF/, ''))
+    return JSON.parse(text.replace(/^\uFEFF/, ''), reviver)
   } catch {
     return undefined
   }

@@ -2,7 +2,6 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { CleanupStack } from '../../util/cleanup-stack.ts'
 
 export interface ScratchFolder {
   readonly path: string
@@ -30,11 +29,11 @@ export interface BenchScope {
 /** Runs `work` with a scratch folder. Afterwards closes its resources in reverse order, and removes the folder. */
 export async function inScratchFolder<T>(work: (scope: BenchScope) => Promise<T>): Promise<T> {
   const { path, remove } = createScratchFolder()
-  const closers = new CleanupStack()
-  closers.push(remove)
+  await using closers = new AsyncDisposableStack()
+  closers.defer(remove)
   const use: BenchScope['use'] = (resource) => {
-    closers.push(() => resource.close())
+    closers.defer(async () => void (await resource.close()))
     return resource
   }
-  return work({ folder: path, use }).finally(() => closers.close())
+  return await work({ folder: path, use })
 }

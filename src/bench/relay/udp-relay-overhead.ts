@@ -3,7 +3,6 @@
 import { OPEN_LINK, type UdpRelay } from '../../network/types.ts'
 import { startUdpRelay } from '../../network/udp/relay-thread.ts'
 import { nodeIds } from '../../protocol/endpoint-ids.ts'
-import { CleanupStack } from '../../util/cleanup-stack.ts'
 import { RunClock } from '../../util/io/run-clock.ts'
 import { compareInterleaved, median, SLICES } from '../measurement/interleaved-rounds.ts'
 import { openBaselineRelay, openRelayTraffic } from './worker-handles.ts'
@@ -27,34 +26,30 @@ const NEGLIGIBLE_PROBABILITY = 1e-12
 
 /** Each round measures both relays, so that machine noise affects both. Takes about 10 s with the defaults. */
 export async function benchUdpRelay({ rounds = 5, ms = 1_000 }: UdpRelayBenchOptions = {}): Promise<UdpRelayBench> {
-  const closers = new CleanupStack()
-  try {
-    const relay = startUdpRelay({ seed: 'bench', clock: new RunClock().shareWith('relay') })
-    closers.push(() => relay.close())
-    const traffic = await openRelayTraffic(ENDPOINTS)
-    closers.push(() => traffic.close())
-    const baselineTraffic = await openRelayTraffic(ENDPOINTS)
-    closers.push(() => baselineTraffic.close())
-    const baseline = await openBaselineRelay(baselineTraffic.realPorts)
-    closers.push(() => baseline.close())
-    const relayPorts = await openWithRules(relay, traffic.realPorts)
-    // Warm up the JIT compiler for both relays.
-    await traffic.run(relayPorts, 0, ms / 2)
-    await baselineTraffic.run(baseline.virtualPorts, 0, ms / 2)
-    const speed = await compareInterleaved(
-      rounds,
-      () => traffic.run(relayPorts, 0, ms / SLICES),
-      () => baselineTraffic.run(baseline.virtualPorts, 0, ms / SLICES),
-      (result) => result.roundTripsPerSecond,
-    )
-    return {
-      againstBare: median(speed.ratios),
-      againstBareRounds: speed.ratios,
-      relayRoundTripsPerSecond: median(speed.first),
-      bareRoundTripsPerSecond: median(speed.second),
-    }
-  } finally {
-    await closers.close()
+  await using closers = new AsyncDisposableStack()
+  const relay = startUdpRelay({ seed: 'bench', clock: new RunClock().shareWith('relay') })
+  closers.defer(() => relay.close())
+  const traffic = await openRelayTraffic(ENDPOINTS)
+  closers.defer(() => traffic.close())
+  const baselineTraffic = await openRelayTraffic(ENDPOINTS)
+  closers.defer(() => baselineTraffic.close())
+  const baseline = await openBaselineRelay(baselineTraffic.realPorts)
+  closers.defer(() => baseline.close())
+  const relayPorts = await openWithRules(relay, traffic.realPorts)
+  // Warm up the JIT compiler for both relays.
+  await traffic.run(relayPorts, 0, ms / 2)
+  await baselineTraffic.run(baseline.virtualPorts, 0, ms / 2)
+  const speed = await compareInterleaved(
+    rounds,
+    () => traffic.run(relayPorts, 0, ms / SLICES),
+    () => baselineTraffic.run(baseline.virtualPorts, 0, ms / SLICES),
+    (result) => result.roundTripsPerSecond,
+  )
+  return {
+    againstBare: median(speed.ratios),
+    againstBareRounds: speed.ratios,
+    relayRoundTripsPerSecond: median(speed.first),
+    bareRoundTripsPerSecond: median(speed.second),
   }
 }
 

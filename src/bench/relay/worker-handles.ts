@@ -19,7 +19,7 @@ export interface RelayTraffic {
    * for each endpoint, in the order of `realPorts`. Runs must not overlap, and must all use the same relay.
    */
   run(virtualPorts: readonly number[], perSecond: number, ms: number): Promise<TrafficResult>
-  close(): Promise<unknown>
+  close(): Promise<void>
 }
 
 export async function openRelayTraffic(endpoints: number): Promise<RelayTraffic> {
@@ -27,13 +27,13 @@ export async function openRelayTraffic(endpoints: number): Promise<RelayTraffic>
   return {
     realPorts: await callWorker<number[]>(worker, { type: 'open', endpoints }),
     run: (virtualPorts, perSecond, ms) => callWorker<TrafficResult>(worker, { type: 'run', virtualPorts, ms, perSecond }),
-    close: () => worker.terminate(),
+    close: () => worker[Symbol.asyncDispose](),
   }
 }
 
 export async function openBaselineRelay(realPorts: readonly number[]) {
   const worker = startWorker('bare-relay')
-  return { virtualPorts: await callWorker<number[]>(worker, { realPorts }), close: (): Promise<unknown> => worker.terminate() }
+  return { virtualPorts: await callWorker<number[]>(worker, { realPorts }), close: (): Promise<void> => worker[Symbol.asyncDispose]() }
 }
 
 export function startWorker(role: RelayWorkerRole): Worker {

@@ -10,7 +10,6 @@ import type { LabPort } from '../../tui/session/lab-interface.ts'
 import { styleFromEnvironment } from '../../tui/style/theme.ts'
 import type { Terminal } from '../../tui/terminal/terminal.ts'
 import { views } from '../../tui/views/registry.ts'
-import { CleanupStack } from '../../util/cleanup-stack.ts'
 import { machineDriverOf, openHealthyLab, runOrThrow } from '../measurement/bench-lab.ts'
 import { compareInterleaved, median } from '../measurement/interleaved-rounds.ts'
 import { inScratchFolder } from '../measurement/scratch-folder.ts'
@@ -94,15 +93,15 @@ async function withScreen<T>(lab: Lab, terminal: Terminal, work: () => Promise<T
 
 /** Wraps a lab so that closing the TUI does not close the lab. */
 function borrowLab(lab: Lab): LabPort {
-  const subscriptions = new CleanupStack()
+  const subscriptions = new AsyncDisposableStack()
   return {
     get scene() {
       return lab.scene
     },
     do: (...args) => lab.do(...args),
-    on: (...args) => subscriptions.push(lab.on(...args)),
+    on: (...args) => subscriptions.defer(lab.on(...args)),
     complete: (line, cursor) => lab.complete(line, cursor),
-    close: () => subscriptions.close(),
+    close: () => subscriptions.disposeAsync(),
   }
 }
 

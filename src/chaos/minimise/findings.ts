@@ -36,8 +36,7 @@ export class Findings {
     const { folder } = result
     if (folder === null || exitOfSuite(result) === exit.passed) return undefined
     const counted = distinctViolations(violationsOf(result)).map((violation) => {
-      const finding = this.#byKey.get(findingKey(violation)) ?? { violation, folder, rounds: 0 }
-      this.#byKey.set(findingKey(violation), finding)
+      const finding = this.#byKey.getOrInsertComputed(findingKey(violation), () => ({ violation, folder, rounds: 0 }))
       finding.rounds++
       return finding
     })

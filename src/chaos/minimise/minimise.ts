@@ -45,8 +45,8 @@ export async function minimise(options: MinimiseOptions): Promise<Minimised> {
   const replayer: Replayer = new Replayer(recording, (...args) => run(...args).finally(show))
   const searchTime = new AbortController()
   const allTime = new AbortController()
-  const trying = new LinkedAbortSignal(signal, replayer.cannotStart, allTime.signal)
-  const searching = new LinkedAbortSignal(trying.signal, searchTime.signal)
+  using trying = new LinkedAbortSignal(signal, replayer.cannotStart, allTime.signal)
+  using searching = new LinkedAbortSignal(trying.signal, searchTime.signal)
   const strategy: Strategy = new Strategy({
     recording,
     replayer,
@@ -61,25 +61,19 @@ export async function minimise(options: MinimiseOptions): Promise<Minimised> {
     },
   })
   const endMs = performance.now() + limitMs
-  const deadlines = setInterval(() => {
+  using _deadlines = setInterval(() => {
     const leftMs = endMs - performance.now()
     if (leftMs <= reservedMs(strategy, limitMs)) searchTime.abort()
     if (leftMs <= 0) allTime.abort()
   }, DEADLINE_POLL_MS)
-  try {
-    await strategy.run()
-    const isCutShort = searchTime.signal.aborted
-    show('trying the result')
-    const lab = await tryBest(strategy.search, strategy.ranked, trying.signal)
-    let stoppedBy: Minimised['stoppedBy'] = isCutShort || allTime.signal.aborted ? 'time-limit' : null
-    if (replayer.cannotStart.aborted) stoppedBy = 'start-failure'
-    if (signal.aborted) stoppedBy = 'interrupt'
-    return { lab, hasComeBack: strategy.ranked.length > 0, tally: replayer.tally, stoppedBy }
-  } finally {
-    clearInterval(deadlines)
-    searching.release()
-    trying.release()
-  }
+  await strategy.run()
+  const isCutShort = searchTime.signal.aborted
+  show('trying the result')
+  const lab = await tryBest(strategy.search, strategy.ranked, trying.signal)
+  let stoppedBy: Minimised['stoppedBy'] = isCutShort || allTime.signal.aborted ? 'time-limit' : null
+  if (replayer.cannotStart.aborted) stoppedBy = 'start-failure'
+  if (signal.aborted) stoppedBy = 'interrupt'
+  return { lab, hasComeBack: strategy.ranked.length > 0, tally: replayer.tally, stoppedBy }
 }
 
 /** Returns the time to keep for the trials. Until the failure has come back, there is nothing to try. */

@@ -44,7 +44,7 @@ export function openLanes(lanes: readonly Lane[]): Lane[] {
 /** Runs jobs until no lane is open, or the signal aborts. */
 export async function runLanes(lanes: readonly Lane[], options: LaneOptions): Promise<void> {
   const stop = new AbortController()
-  const linked = new LinkedAbortSignal(options.signal, stop.signal)
+  using linked = new LinkedAbortSignal(options.signal, stop.signal)
   const { signal } = linked
   setMaxListeners(options.jobs, signal)
   const threads = Array.from({ length: options.jobs }, () => new Thread(signal))
@@ -68,7 +68,6 @@ export async function runLanes(lanes: readonly Lane[], options: LaneOptions): Pr
     stop.abort()
     await Promise.allSettled(running.values())
     await Promise.all(threads.map((thread) => thread.end()))
-    linked.release()
   }
 }
 

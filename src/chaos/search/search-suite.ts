@@ -94,9 +94,9 @@ async function search(request: SearchRequest, empty: SuiteResult): Promise<Suite
 
 async function searchWithin(limitMs: number, request: SearchRequest, subject: SearchSubject): Promise<SearchOutcome> {
   const { seed, jobs, shard, signal, showProgress } = request
-  const stop = new LinkedAbortSignal(signal, AbortSignal.timeout(limitMs))
+  using stop = new LinkedAbortSignal(signal, AbortSignal.timeout(limitMs))
   const options = { ...subject, seed, shard, jobs, signal: stop.signal }
-  return searchSeedsAndGuided({ ...options, onProgress: (text) => showProgress(`searching: ${text}`) }).finally(() => stop.release())
+  return await searchSeedsAndGuided({ ...options, onProgress: (text) => showProgress(`searching: ${text}`) })
 }
 
 interface Failure extends Finding {

@@ -24,12 +24,8 @@ export async function checkInSubprocess(history: string | Readable, model: strin
     return verdictOf(child, history)
   }
   // Open the file in the parent, because a path such as /dev/fd/63 means something else in the child.
-  const file = await open(history).catch((cause) => Promise.reject(unreadableHistoryError(history, cause)))
-  try {
-    return await verdictOf(spawnChecker(file.fd, history, model, options))
-  } finally {
-    await file.close()
-  }
+  await using file = await open(history).catch((cause) => Promise.reject(unreadableHistoryError(history, cause)))
+  return await verdictOf(spawnChecker(file.fd, history, model, options))
 }
 
 function spawnChecker(input: number | 'pipe', name: string, model: string, options: ModelOptions): ChildProcess {

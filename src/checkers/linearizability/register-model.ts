@@ -2,7 +2,6 @@
 import { BadHistory } from '../../history/bad-history-error.ts'
 import type { HistoryEvent } from '../../history/event-types.ts'
 import type { HistoryOperation } from '../../history/operation-pairing.ts'
-import { addToGroup } from '../../util/group-by.ts'
 import { eventsOfOperations } from '../explain/value-format.ts'
 import { completionLine } from '../operation-helpers.ts'
 
@@ -60,7 +59,7 @@ export function stepsByKey(operations: readonly HistoryOperation[], semantics: K
   for (const operation of operations) {
     const step = stepOf(operation, semantics)
     if (step === null) continue
-    addToGroup(keys, operation.key ?? '', kvOperationOf(operation, step))
+    keys.getOrInsert(operation.key ?? '', []).push(kvOperationOf(operation, step))
   }
   return keys
 }

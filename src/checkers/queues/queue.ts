@@ -110,9 +110,7 @@ function elementsIn(operations: readonly HistoryOperation[]): QueueElement[] {
   const elements = new Map<string, QueueElement>()
   const elementFor = (value: unknown): QueueElement => {
     const name = elementOf(value)
-    const element = elements.get(name) ?? { name, enqueues: [], dequeues: [] }
-    elements.set(name, element)
-    return element
+    return elements.getOrInsertComputed(name, () => ({ name, enqueues: [], dequeues: [] }))
   }
   for (const operation of operations) {
     const { f, outcome, invoke, completion } = operation

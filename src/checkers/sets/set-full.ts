@@ -1,6 +1,5 @@
 import type { HistoryEvent } from '../../history/event-types.ts'
 import type { HistoryOperation } from '../../history/operation-pairing.ts'
-import { addToGroup } from '../../util/group-by.ts'
 import { quantileOfSorted } from '../../util/percentile.ts'
 import { plural } from '../../util/plural.ts'
 import type { Checker, Verdict } from '../checker.ts'
@@ -129,7 +128,7 @@ function withKeyPrefix({ key }: SetHistory, why: string): string {
 function findImpossibleRead(set: SetHistory): { readonly why: string; readonly read: HistoryOperation } | null {
   const { additions, reads } = set
   const begins = new Map<string, number[]>()
-  for (const { element, operation } of additions) addToGroup(begins, element, operation.begin)
+  for (const { element, operation } of additions) begins.getOrInsert(element, []).push(operation.begin)
   for (const { operation, elements, repeated } of reads) {
     const unexpected = [...elements].filter((element) => (begins.get(element)?.[0] ?? Number.POSITIVE_INFINITY) > operation.end)
     if (unexpected.length > 0)

@@ -145,8 +145,7 @@ function forEachKey(table: TransactionTable, transaction: number, visit: (key: n
 function processOrder(table: TransactionTable, precedes: Precedes): void {
   const lastSteps = new Map<number, Map<number, number>>()
   for (const [transaction, process] of table.process.entries()) {
-    const byKey = lastSteps.get(process) ?? new Map<number, number>()
-    lastSteps.set(process, byKey)
+    const byKey = lastSteps.getOrInsertComputed(process, () => new Map())
     forEachKey(table, transaction, (key, first, last) => {
       precedes(byKey.get(key) ?? NONE, first)
       precedes(first, last)

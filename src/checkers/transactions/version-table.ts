@@ -76,9 +76,7 @@ export class VersionTable {
       return extension
     }
     const id = `${list} ${version}`
-    const extension = this.#otherExtensions.get(id) ?? this.#addList(list, version)
-    this.#otherExtensions.set(id, extension)
-    return extension
+    return this.#otherExtensions.getOrInsertComputed(id, () => this.#addList(list, version))
   }
 
   #addVersion(key: number, value: unknown): number {

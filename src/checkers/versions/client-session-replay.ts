@@ -49,8 +49,7 @@ export function* sessionStepsOf(graph: VersionGraph, missedVersions: MissedVersi
   const sessions = new Map<string, ClientSession>()
   for (const [at, operation] of points.filter(([when]) => Number.isFinite(when)).sort((a, b) => a[0] - b[0])) {
     const client = clientNameOf(operation.invoke)
-    const session = sessions.get(client) ?? { own: [], last: null, previous: null, purgedOver: new Map() }
-    sessions.set(client, session)
+    const session = sessions.getOrInsertComputed(client, () => ({ own: [], last: null, previous: null, purgedOver: new Map() }))
     const read = readOf.get(operation)
     const version = versionOf.get(operation)
     if (at === operation.begin) {

@@ -2,7 +2,6 @@
 import { BadHistory } from '../../history/bad-history-error.ts'
 import type { HistoryEvent } from '../../history/event-types.ts'
 import type { HistoryOperation } from '../../history/operation-pairing.ts'
-import { addToGroup } from '../../util/group-by.ts'
 
 /** A write, identified by its client-assigned name. Retries and replicas of it are the same version. */
 export interface WrittenVersion {
@@ -55,11 +54,7 @@ export function versionGraphs(operations: readonly HistoryOperation[]): Map<stri
   >()
   for (const operation of operations) {
     const key = operation.key ?? ''
-    let graph = graphs.get(key)
-    if (graph === undefined) {
-      graph = { key, versions: new Map(), reads: [], readToWrite: [], nameless: [] }
-      graphs.set(key, graph)
-    }
+    const graph = graphs.getOrInsertComputed(key, () => ({ key, versions: new Map(), reads: [], readToWrite: [], nameless: [] }))
     const { f, outcome, completion } = operation
     const lineage = completion?.lineage
     if (READS.has(f)) {
@@ -108,7 +103,7 @@ export function possibleMakersOf({ nameless }: VersionGraph, name: string): Hist
 /** Returns, for each version, those that directly supersede it. */
 export function successorsOf({ versions }: VersionGraph): Map<string, string[]> {
   const successors = new Map<string, string[]>()
-  for (const { name, over } of versions.values()) for (const older of over) addToGroup(successors, older, name)
+  for (const { name, over } of versions.values()) for (const older of over) successors.getOrInsert(older, []).push(name)
   return successors
 }
 

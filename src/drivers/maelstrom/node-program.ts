@@ -9,7 +9,7 @@ import { escapeControls } from '../../util/control-characters.ts'
 import { shellQuote } from '../../util/io/command-hint.ts'
 import { EnvironmentFailure, systemReasonOf } from '../../util/io/environment-errors.ts'
 import { isExecutableFile } from '../../util/io/executable-file.ts'
-import { withOpenFile } from '../../util/io/with-open-file.ts'
+import { openFile } from '../../util/io/open-file.ts'
 
 export interface NodeProgram {
   /** The absolute path, with links resolved. */
@@ -119,7 +119,8 @@ function findInPath(command: string): string | undefined {
 function readHead(path: string): Buffer {
   const head = Buffer.alloc(HEAD_BYTES)
   try {
-    return withOpenFile(path, 'r', (fd) => head.subarray(0, readSync(fd, head)))
+    using file = openFile(path, 'r')
+    return head.subarray(0, readSync(file.fd, head))
   } catch {
     return Buffer.alloc(0)
   }

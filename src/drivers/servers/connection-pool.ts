@@ -41,10 +41,6 @@ export async function closeOnTimeout<C extends PooledConnection, T>(
   timeoutMs: number,
   work: (connection: C) => Promise<T>,
 ): Promise<T> {
-  const timer = setTimeout(() => connection.close(), timeoutMs)
-  try {
-    return await work(connection)
-  } finally {
-    clearTimeout(timer)
-  }
+  using _timer = setTimeout(() => connection.close(), timeoutMs)
+  return await work(connection)
 }

@@ -94,14 +94,10 @@ export class DataFolders {
     }
     // The file is created anew, so that root never writes through a symbolic link that the servers' user has put in its place.
     rmSync(path, { force: true })
-    const file = await open(path, 'wx', 0o600)
-    try {
-      await file.writeFile(text)
-      this.provisioned.addFile(id, await file.stat())
-      if (this.user !== null) await file.chown(this.user.uid, this.user.gid)
-    } finally {
-      await file.close()
-    }
+    await using file = await open(path, 'wx', 0o600)
+    await file.writeFile(text)
+    this.provisioned.addFile(id, await file.stat())
+    if (this.user !== null) await file.chown(this.user.uid, this.user.gid)
     return path
   }
 }

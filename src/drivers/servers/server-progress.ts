@@ -15,9 +15,7 @@ export class ServerProgressRecord implements ServerProgress {
   }
 
   logOf(id: EndpointId): EventTrail<ServerLogLine> {
-    const log = this.#logs.get(id) ?? new EventTrail(KEPT_LINES)
-    this.#logs.set(id, log)
-    return log
+    return this.#logs.getOrInsertComputed(id, () => new EventTrail(KEPT_LINES))
   }
 
   turnsBetween(a: EndpointId, b: EndpointId): ReadonlyTrail<TimedEntry> {

@@ -1,7 +1,6 @@
 /** Follows a value across the nodes by the messages that hold it: who got it from whom, and which send was dropped or never made. */
 import { abbreviateIds, compareIds, isClient } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
-import { addToGroup } from '../../util/group-by.ts'
 import { plural } from '../../util/plural.ts'
 import { mentions, type TracedMessage } from './traced-message.ts'
 
@@ -24,7 +23,7 @@ export function spreadOf(carriers: readonly TracedMessage[]): Spread {
     const hasValue = isClient(from) || (firstDelivery.get(from)?.left ?? Number.POSITIVE_INFINITY) <= time
     if (!hasValue || isClient(to) || firstDelivery.has(to)) continue
     if (fate === 'passed') firstDelivery.set(to, message)
-    else addToGroup(drops, `${from}>${to}`, message)
+    else drops.getOrInsert(`${from}>${to}`, []).push(message)
   }
   return { firstDelivery, drops: [...drops.values()] }
 }

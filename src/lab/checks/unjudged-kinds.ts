@@ -56,8 +56,7 @@ function unjudgedOperations(mode: Mode, history: EventColumns): readonly { reado
     if (history.typeAt(at) !== 'invoke' || history.isAdministrationAt(at) || isSyntheticAt(history, at)) continue
     const f = history.fAt(at)
     const known = history.isDataAt(at) ? ofData : ofOwn
-    const accounting = known.get(f) ?? accountFor(mode, f, known === ofOwn && isOwnOperation(mode, f))
-    known.set(f, accounting)
+    const accounting = known.getOrInsertComputed(f, () => accountFor(mode, f, known === ofOwn && isOwnOperation(mode, f)))
     if (accounting !== 'judged' && accounting !== 'administration') found.push({ f, accounting })
   }
   return found

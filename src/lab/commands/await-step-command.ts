@@ -4,8 +4,8 @@ import type { ServerLogLine, ServerProgress } from '../../drivers/driver.ts'
 import type { AwaitStepCommand } from '../../language/command-ast.ts'
 import { assert } from '../../protocol/assert.ts'
 import type { ReadonlyTrail, TimedEntry } from '../../util/event-trail.ts'
+import { containsGlob } from '../../util/glob.ts'
 import { LinkedAbortSignal } from '../../util/io/linked-abort-signal.ts'
-import { hasPattern } from '../../util/line-pattern.ts'
 import { plural } from '../../util/plural.ts'
 import { quotation } from '../../util/quotation.ts'
 import { quote } from '../../util/quoted-text.ts'
@@ -25,7 +25,7 @@ export async function executeAwaitLog(scope: CommandScope, { servers, pattern, w
   const { atNs, description } = origin
   const { ids } = await resolveNodes(scope, servers)
   const logs = ids.map((id) => progressOf(run).logOf(id))
-  const found = await firstEntry(scope, logs, atNs, withinMs, ({ text }) => hasPattern(text, pattern))
+  const found = await firstEntry(scope, logs, atNs, withinMs, ({ text }) => containsGlob(pattern, text))
   if (found !== null) return ok(`${found.node} logged: ${shown(run, found)}`)
   const lines = logs.flatMap((log) => log.since(atNs)).sort((a, b) => a.atNs - b.atNs)
   const last = lines.at(-1)
@@ -75,9 +75,8 @@ async function firstEntry<Entry extends TimedEntry>(
     arrival.abort()
   }
   const removers = trails.map((trail) => trail.listen(onEntry))
-  const waiting = new LinkedAbortSignal(signal, run.ending, arrival.signal)
+  using waiting = new LinkedAbortSignal(signal, run.ending, arrival.signal)
   await run.clock.delay(withinMs * session.patience, waiting.signal)
-  waiting.release()
   for (const remove of removers) remove()
   return found ?? null
 }

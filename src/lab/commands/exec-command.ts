@@ -28,7 +28,7 @@ export async function executeExec({ services }: LabPort, scope: CommandScope, co
   await run.client(client)
   const timeoutMs = command.timeoutMs * session.patience
   const timeout = AbortSignal.timeout(Math.ceil(timeoutMs))
-  const stop = new LinkedAbortSignal(scope.signal, run.ending, timeout)
+  using stop = new LinkedAbortSignal(scope.signal, run.ending, timeout)
   try {
     const exit = await run.driver.runScript({
       script: command.script,
@@ -50,8 +50,6 @@ export async function executeExec({ services }: LabPort, scope: CommandScope, co
     return { ...withOutput(fail('exit', hint === undefined ? ending : `${ending}: ${hint}`)), ...missingProgramField(exit.code) }
   } catch (error) {
     return refused(`the program did not start: ${messageOf(error)}`)
-  } finally {
-    stop.release()
   }
 }
 

@@ -37,11 +37,10 @@ export async function executeTime(
         run.events.emit('late', undefined, { command: command.command.text, commandId: scope.commandId, lateMs })
       const progress = session.background.begin({ kind: kindOf(command.command), text: command.text, line: scope.line })
       // A `reset` cancels the wait, so the command never runs on the new cluster.
-      const linkedSignal = new LinkedAbortSignal(signal, run.ending)
+      using linkedSignal = new LinkedAbortSignal(signal, run.ending)
       const unschedule = announce(scope, command.text, command.command)
       await run.clock.delay(Math.max(0, -lateMs), linkedSignal.signal)
       unschedule()
-      linkedSignal.release()
       progress.closed()
       if (linkedSignal.signal.aborted) return neverStarted(command.command)
       // From here on, the caller gets the command's answer.
@@ -125,7 +124,7 @@ async function track(
 async function after(scope: CommandScope, { ms, command, text }: AfterCommand, runInner: NestedCommandRunner): Promise<void> {
   const { run, session } = scope
   const fault = makesFaults(command) ? session.schedule('fault') : null
-  const linkedSignal = new LinkedAbortSignal(run.ending, fault?.signal)
+  using linkedSignal = new LinkedAbortSignal(run.ending, fault?.signal)
   const unschedule = announce(scope, text, command)
   // Like `for=`, a scheduled repair or end of the load limits the time for the commands that follow.
   if (hasEffect(command, 'repair', 'load', 'chaos')) run.timers.set(command, { text, endNs: run.clock.nowNs() + ms * 1e6 })
@@ -133,7 +132,6 @@ async function after(scope: CommandScope, { ms, command, text }: AfterCommand, r
   run.timers.delete(command)
   unschedule()
   if (!linkedSignal.signal.aborted) await runAndReport(scope, command, linkedSignal.signal, runInner)
-  linkedSignal.release()
   if (fault !== null) session.endSchedule(fault)
 }
 

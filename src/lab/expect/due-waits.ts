@@ -1,7 +1,6 @@
 /** Lists how long the requests of a period waited from when they were due, including those that were never sent or never served. */
 import type { EventColumns } from '../../history/event-columns.ts'
 import { isUserClient } from '../../protocol/endpoint-ids.ts'
-import { addToGroup } from '../../util/group-by.ts'
 import { MAX_OVERDUE_NS, type UnsentRequests } from '../../workload/load/backlog.ts'
 import type { LoadSchedule } from '../run/clients/load-schedule.ts'
 import { isServedAt, scanOpenOperations } from '../run/history-queries.ts'
@@ -104,7 +103,7 @@ function sentSince(history: EventColumns, schedule: LoadSchedule, sinceNs: numbe
     if (!isInPeriod) return
     if (!isUserClient(client)) {
       wait.toNs = Math.max(wait.toNs, schedule.endOfLoadAtNs(startNs))
-      addToGroup(unservedByClient, client, wait)
+      unservedByClient.getOrInsert(client, []).push(wait)
     }
     wait.isUnserved = true
     const list = history.errorAt(at) === 'stopped' ? stopped : ended

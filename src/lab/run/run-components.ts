@@ -13,7 +13,6 @@ import type { EndpointId, MachineEvent } from '../../protocol/machine.ts'
 import type { Mode, NodeView, RunObserver, Settings } from '../../protocol/mode.ts'
 import { isReasonEvent } from '../../protocol/recorded-reason.ts'
 import type { Credentials } from '../../secrets/credentials.ts'
-import type { CleanupStack } from '../../util/cleanup-stack.ts'
 import type { RunClock } from '../../util/io/run-clock.ts'
 import type { ConnectionOptions } from '../../workload/client-connection.ts'
 import type { ClientEventListener, LoadGenerator, LoadOptions, LoadPlan } from '../../workload/types.ts'
@@ -62,7 +61,7 @@ export interface RunContext {
 const MIN_FINDING_DELAY_MS = 5_000
 
 /** Registers each component in `closers` as it opens, so that all are closed even if a later one fails. */
-export async function openRunComponents(context: RunContext, closers: CleanupStack, signal?: AbortSignal): Promise<RunComponents> {
+export async function openRunComponents(context: RunContext, closers: AsyncDisposableStack, signal?: AbortSignal): Promise<RunComponents> {
   const { options, events, history, plan, clock, folder, runId, credentials } = context
   const { mode, nodes, settings, bug, bugNodes, sync, command, resumeFrom } = options
   const common = { mode, settings, seed: String(options.seed), runDir: folder.path, clock }
@@ -82,10 +81,8 @@ export async function openRunComponents(context: RunContext, closers: CleanupSta
     () => (open === null ? [] : nodeDrops(open, history.recorder.faults(), clock.nowNs())),
     reportEveryMs(options.nodes),
   )
-  closers.push(
-    () => driver.close(),
-    () => watch.close(),
-  )
+  closers.defer(() => driver.close())
+  closers.defer(() => watch.close())
   network.onFailure((error) => context.onFailure(error))
   const cluster = await Cluster.open(
     {
@@ -99,7 +96,7 @@ export async function openRunComponents(context: RunContext, closers: CleanupSta
     signal,
   )
   open = cluster
-  closers.push(() => cluster.close())
+  closers.defer(() => cluster.close())
   for (const id of [...cluster.ids, ...cluster.helperIds, ...(mode.topology?.services ?? [])]) plan.addEndpoint(id)
   for (const id of cluster.helperIds) if (helperKindOf(mode, id)?.besideNode === true) plan.placeBeside(id, `n${id.slice(1)}`)
   const current = () => ({ nodes: cluster.ids, settings: context.settings })
@@ -112,7 +109,7 @@ export async function openRunComponents(context: RunContext, closers: CleanupSta
   }
   const clientOptions = () => ({ ...current(), clock, connect, recorder: history.recorder, onPrint, onEvent: onClientEvent })
   const clients = new ClientPool(clientOptions, plan, network, () => incarnations.next('clients'), context.placeClients)
-  closers.push(() => clients.close())
+  closers.defer(() => clients.close())
   await clients.get(FIRST_CLIENT)
   const onFailure = (error: Error): void => context.onFailure(error)
   const load = new LoadRunner(
@@ -123,8 +120,10 @@ export async function openRunComponents(context: RunContext, closers: CleanupSta
     mode.load?.nextRequest !== undefined,
   )
   const health: HealthMonitor = await openHealth(context, driver, cluster, () => [...clients.ids, ...load.clientIds])
-  closers.push(() => health.close())
-  closers.push(() => (load.running ? load.stop() : undefined))
+  closers.defer(() => health.close())
+  closers.defer(async () => {
+    if (load.running) await load.stop()
+  })
   return { driver, watch, cluster, clients, health, load }
 }
 

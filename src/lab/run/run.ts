@@ -31,7 +31,7 @@ import { type Random, seededRandom } from '../../protocol/random.ts'
 import { isReasonEvent } from '../../protocol/recorded-reason.ts'
 import { parseZoneLayout } from '../../protocol/zones.ts'
 import type { Credentials } from '../../secrets/credentials.ts'
-import { CleanupStack } from '../../util/cleanup-stack.ts'
+import { firstErrorOf } from '../../util/error-message.ts'
 import { EnvironmentFailure, NodeDidNotStart } from '../../util/io/environment-errors.ts'
 import { KeyedMutex } from '../../util/io/mutexes.ts'
 import { pauseWhileSuspended } from '../../util/io/process-suspension.ts'
@@ -160,7 +160,7 @@ export class Run implements RunPort {
   readonly supervisor = new AppSupervisor(this)
   readonly #ending = new AbortController()
   readonly #stallReporter: StallReporter
-  readonly #closers = new CleanupStack()
+  readonly #closers = new AsyncDisposableStack()
   #failure: Error | null = null
   #closing: Promise<void> | null = null
 
@@ -226,20 +226,20 @@ export class Run implements RunPort {
     if (hasRealUserCode(options)) {
       const timer = this.clock.timeUserCode()
       timer.onSlow = (who, handler) => this.#stallReporter.onSlowHandler(who, handler)
-      this.#closers.push(timeUserCallbacks(timer))
+      this.#closers.defer(timeUserCallbacks(timer))
     }
     const stopStalls = watchStalls(
       (stall) => this.#onStall(stall),
       () => this.clock,
     )
-    this.#closers.push(
-      () => this.holdsFolder || options.holdFolder === true || releaseRunFolder(this.folder.path),
-      () => this.events.close(),
-      () => this.history.close(),
-      () => this.dilation?.close(),
-      stopStalls,
-      this.#explainElections(),
-    )
+    this.#closers.defer(() => {
+      if (!this.holdsFolder && options.holdFolder !== true) releaseRunFolder(this.folder.path)
+    })
+    this.#closers.defer(() => this.events.close())
+    this.#closers.defer(() => this.history.close())
+    this.#closers.defer(() => this.dilation?.close())
+    this.#closers.defer(stopStalls)
+    this.#closers.defer(this.#explainElections())
   }
 
   get mode(): Mode {
@@ -416,7 +416,7 @@ export class Run implements RunPort {
   async resume(): Promise<void> {
     const { resumeFrom: goesOnFrom } = this.options
     if (goesOnFrom === undefined) return
-    this.#closers.push(() => rmSync(earlierHistoryPath(this.folder.path), { force: true }))
+    this.#closers.defer(() => rmSync(earlierHistoryPath(this.folder.path), { force: true }))
     try {
       this.knownInitialKeys = await resumeRun(this, goesOnFrom)
     } catch (error) {
@@ -446,15 +446,15 @@ export class Run implements RunPort {
 
   async #open(signal?: AbortSignal): Promise<void> {
     // The servers of a driver read the host's clock, which cannot stop.
-    if (this.mode.driver === undefined) this.#closers.push(pauseWhileSuspended(this.clock))
+    if (this.mode.driver === undefined) this.#closers.defer(pauseWhileSuspended(this.clock))
     const components = await openRunComponents(this.#context(), this.#closers, signal)
     this.#components = components
     this.dilation?.startReporting()
-    if (this.mode.driver !== undefined) this.#closers.push(recordLogSizes(this.folder, this.events, () => this.clock.nowNs()))
+    if (this.mode.driver !== undefined) this.#closers.defer(recordLogSizes(this.folder, this.events, () => this.clock.nowNs()))
     const masked = this.credentials.maskedAmong(this.options.settings)
     if (this.mode.driver !== undefined) this.events.listen((event) => showsViolation(event) && this.keepSettingsForShrinking())
     this.events.emit('started', undefined, startedFields(this.options, components, Object.keys(masked)))
-    this.#closers.push(this.sceneTracker.startSampling(this, components.watch))
+    this.#closers.defer(this.sceneTracker.startSampling(this, components.watch))
     const lengthened = lengthenedTimeoutsNote(this.options)
     if (lengthened !== null) this.events.emit('note', lengthened, { isAnnouncement: true })
     if (this.options.speed !== undefined) await this.setSpeed(this.options.speed)
@@ -585,7 +585,7 @@ export class Run implements RunPort {
     this.chaos?.cancel()
     this.dilation?.stop()
     await this.endSlowMotion()
-    await this.#closers.close()
+    await this.#closers.disposeAsync().catch((error) => Promise.reject(firstErrorOf(error)))
   }
 }
 

@@ -4,7 +4,6 @@ import { mentions } from '../../events/causality/traced-message.ts'
 import { isClient } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { RequestHop } from '../../protocol/recorded-reason.ts'
-import { addToGroup } from '../../util/group-by.ts'
 import { isObject } from '../../util/schema.ts'
 import type { RecordedMessage } from './recorded-messages.ts'
 import type { ChosenRequest } from './request-choice.ts'
@@ -79,7 +78,7 @@ export function messagesOfRequest(
     const entry = { ...message, isCertain, isReply: questions.some(({ isReply }) => !isReply) }
     found.push(entry)
     if (message.fate === 'passed') reached.add(message.to)
-    addToGroup(byLink, `${message.from} ${message.to}`, entry)
+    byLink.getOrInsert(`${message.from} ${message.to}`, []).push(entry)
   }
   return withEnclosedExchange(found, candidates, client)
 }

@@ -72,9 +72,7 @@ const commandsByMode = new WeakMap<Mode, readonly CommandDefinition[]>()
 
 /** The built-in commands adapted to the mode, plus the mode's own. A mode's command replaces a built-in operation of the same name. */
 export function commandsOf(mode: Mode): readonly CommandDefinition[] {
-  const commands = commandsByMode.get(mode) ?? adaptCommands(mode)
-  commandsByMode.set(mode, commands)
-  return commands
+  return commandsByMode.getOrInsertComputed(mode, () => adaptCommands(mode))
 }
 
 function adaptCommands(mode: Mode): CommandDefinition[] {

@@ -182,9 +182,7 @@ class LineNormalizer {
   }
 
   #lastOf(symbol: string): number {
-    const cached = this.#lastQuoteIndex.get(symbol) ?? this.#source.lastIndexOf(symbol)
-    this.#lastQuoteIndex.set(symbol, cached)
-    return cached
+    return this.#lastQuoteIndex.getOrInsertComputed(symbol, () => this.#source.lastIndexOf(symbol))
   }
 
   #copy(end: number): void {

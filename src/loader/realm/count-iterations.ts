@@ -12,9 +12,7 @@ const counted = new WeakMap<CompiledModule, string>()
 
 /** Returns the module's code as it runs in a realm. */
 export function countedCode(module: CompiledModule): string {
-  const code = counted.get(module) ?? countIterations(module.code, 'keys' in module)
-  counted.set(module, code)
-  return code
+  return counted.getOrInsertComputed(module, () => countIterations(module.code, 'keys' in module))
 }
 
 /** The limit's error must be thrown within the `try` with which `markEndlessCode` has surrounded a loop's body. */

@@ -7,9 +7,7 @@ export function diagnosticsFunctions(): object {
   const real = process.getBuiltinModule('node:diagnostics_channel')
   const channels = new Map<string | symbol, Channel>()
   function channel(name: string | symbol): Channel {
-    const known = channels.get(name) ?? Object.assign(real.channel(Symbol()), { name })
-    channels.set(name, known)
-    return known
+    return channels.getOrInsertComputed(name, () => Object.assign(real.channel(Symbol()), { name }))
   }
   const channelsOf = (name: string): object => Object.fromEntries(TRACE_EVENTS.map((event) => [event, channel(`tracing:${name}:${event}`)]))
   return {

@@ -21,8 +21,7 @@ export function countOperations(history: readonly HistoryEvent[]): { readonly al
   const all = zero()
   const byF = new Map<string, Counts>()
   for (const { f, type } of history) {
-    const counts = byF.get(f) ?? zero()
-    byF.set(f, counts)
+    const counts = byF.getOrInsertComputed(f, zero)
     counts[type]++
     all[type]++
   }

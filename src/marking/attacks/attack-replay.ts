@@ -67,15 +67,11 @@ export const replayAttacks: AttackReplayer = async (request, signal) => {
   const [labRun] = source.lab.runs
   if (labRun?.challenge === undefined) throw new Error(`${source.file} is no challenge`)
   const options = runOptionsForLab({ source, labRun }, { seed: null, patience: 1, baseDir, course: bundledCourse })
-  const lab = await Lab.open(options)
-  try {
-    lab.session.isPlayed = true
-    const game = new Game({ lab, file: source.file, challenge: labRun.challenge, options, signal: lab.stopped }, () => {})
-    await game.start()
-    return await playAll(game, lab, request, signal)
-  } finally {
-    await lab.close()
-  }
+  await using lab = await Lab.open(options)
+  lab.session.isPlayed = true
+  const game = new Game({ lab, file: source.file, challenge: labRun.challenge, options, signal: lab.stopped }, () => {})
+  await game.start()
+  return await playAll(game, lab, request, signal)
 }
 
 async function playAll(game: Game, lab: Lab, { games, maxSteps = MAX_STEPS }: ReplayRequest, signal: AbortSignal): Promise<ReplayResult> {

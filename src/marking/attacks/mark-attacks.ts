@@ -47,8 +47,7 @@ export function attackMarker(
   const play = async (games: ReplayRequest['games'], folder: string): Promise<ReplayResult> => {
     if (games.length === 0) return bothRounds({ passed: false, text: 'no move was made' })
     const id = JSON.stringify(games)
-    const result = replays.get(id) ?? replay({ source: portableSourceOf(source), games, baseDir: folder }, signal)
-    replays.set(id, result)
+    const result = replays.getOrInsertComputed(id, () => replay({ source: portableSourceOf(source), games, baseDir: folder }, signal))
     return result.catch((error: unknown) => bothRounds({ passed: null, text: `the replay stopped: ${messageOf(error)}` }))
   }
   const markAll = async (submissions: readonly Submission[], progress: MarkingProgress<Submission>, folder: string): Promise<void> => {

@@ -149,9 +149,8 @@ export function writeHistoriesByRow(
   for (const operation of operations) {
     const write = operation.outcome === 'fail' ? null : writeOf(table, operation)
     if (write === null) continue
-    const row = rows.get(write.key) ?? new RowWriteHistory()
+    const row = rows.getOrInsertComputed(write.key, () => new RowWriteHistory())
     row.add({ operation, sets: write.sets })
-    rows.set(write.key, row)
   }
   return rows
 }

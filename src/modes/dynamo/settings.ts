@@ -375,8 +375,7 @@ function findRackInTwoZones(racks: DynamoOptions['racks'], zones: ZoneLayout): s
   const place = (node: EndpointId): string => `${node} (in ${zoneInLayout(zones, node)})`
   const firstInRack = new Map<string, EndpointId>()
   for (const [node, rack] of racks) {
-    const first = firstInRack.get(rack) ?? node
-    firstInRack.set(rack, first)
+    const first = firstInRack.getOrInsert(rack, node)
     if (zoneInLayout(zones, first) !== zoneInLayout(zones, node))
       return `racks puts ${place(first)} and ${place(node)} into one rack, but a rack must lie within one zone`
   }

@@ -34,8 +34,6 @@ export class ShardedLiveInvariants implements InvariantWatch {
   }
 
   #watchOf(group: string): RaftLiveInvariants {
-    const watch = this.#groups.get(group) ?? new RaftLiveInvariants()
-    this.#groups.set(group, watch)
-    return watch
+    return this.#groups.getOrInsertComputed(group, () => new RaftLiveInvariants())
   }
 }

@@ -78,8 +78,7 @@ export class NodeInbox implements Receiver {
   }
 
   #enqueue(message: Message): void {
-    const queue = this.#queues.get(message.from.endpoint) ?? { messages: new Fifo<Message>(), bytes: 0 }
-    this.#queues.set(message.from.endpoint, queue)
+    const queue = this.#queues.getOrInsertComputed(message.from.endpoint, () => ({ messages: new Fifo<Message>(), bytes: 0 }))
     queue.messages.push(message)
     queue.bytes += sizeOf(message)
   }

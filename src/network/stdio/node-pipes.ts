@@ -2,14 +2,16 @@
  * Creates real pipes for the standard streams of nodes. Node.js would give a child sockets, on which opening `/dev/stdin` or `/dev/stderr`
  * fails, and shell scripts do that. Node.js has no `pipe(2)`, so these are FIFOs, which are unlinked as soon as both ends are open.
  */
+
 import { execFile } from 'node:child_process'
-import { closeSync, constants, mkdtempSync, openSync, readSync, rmSync } from 'node:fs'
+import { closeSync, constants, mkdtempDisposableSync, openSync, readSync } from 'node:fs'
 import { Socket, type SocketConstructorOpts } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { promisify } from 'node:util'
 import { EnvironmentFailure, systemReasonOf } from '../../util/io/environment-errors.ts'
 import { REPORTS_END_OF_FIFO } from '../../util/io/macos.ts'
+import { openFile } from '../../util/io/open-file.ts'
 
 const { O_RDONLY, O_WRONLY, O_NONBLOCK } = constants
 /** The capacity of a pipe on Linux, and so the most that one read returns. */
@@ -35,7 +37,8 @@ export async function openNodePipes(folder: string, count: number): Promise<Node
 }
 
 async function openIn(parent: string, count: number): Promise<NodePipes[]> {
-  const folder = mkdtempSync(resolve(parent, 'pipes-'))
+  using temporary = mkdtempDisposableSync(resolve(parent, 'pipes-'))
+  const folder = temporary.path
   const opened: number[] = []
   const open = (name: string, flags: number): number => {
     const descriptor = openSync(join(folder, name), flags)
@@ -47,19 +50,13 @@ async function openIn(parent: string, count: number): Promise<NodePipes[]> {
     await promisify(execFile)('mkfifo', nodes.flat(), { cwd: folder, env: { PATH: `${process.env.PATH}:/usr/bin:/bin` } })
     return nodes.map(([input, output, log]) => {
       // Opening one end of a FIFO waits for the other end, except for a non-blocking reader. So such a reader is always opened first.
-      const placeholder = openSync(join(folder, input), O_RDONLY | O_NONBLOCK)
-      try {
-        const lab = [open(input, O_WRONLY), open(output, O_RDONLY | O_NONBLOCK), open(log, O_RDONLY | O_NONBLOCK)] as const
-        return { lab, node: [open(input, O_RDONLY), open(output, O_WRONLY), open(log, O_WRONLY)] }
-      } finally {
-        closeSync(placeholder)
-      }
+      using _placeholder = openFile(join(folder, input), O_RDONLY | O_NONBLOCK)
+      const lab = [open(input, O_WRONLY), open(output, O_RDONLY | O_NONBLOCK), open(log, O_RDONLY | O_NONBLOCK)] as const
+      return { lab, node: [open(input, O_RDONLY), open(output, O_WRONLY), open(log, O_WRONLY)] }
     })
   } catch (error) {
     for (const descriptor of opened) closeSync(descriptor)
     throw error
-  } finally {
-    rmSync(folder, { recursive: true, force: true })
   }
 }
 

@@ -1,8 +1,10 @@
 /** Reads the kernel's tables of TCP and UDP sockets from /proc/net. The format is in Linux's Documentation/networking/proc_net_tcp.rst. */
-import { closeSync, openSync, readSync } from 'node:fs'
+
+import { readSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { endianness } from 'node:os'
 import { setImmediate as nextTurn } from 'node:timers/promises'
+import { openFile } from '../../util/io/open-file.ts'
 import { procPath, readProc } from '../../util/io/procfs.ts'
 
 export interface SocketAddress {
@@ -106,21 +108,17 @@ function readInBackground(path: string): Promise<string> {
  * which adds up to seconds on a busy machine with thousands of closed connections.
  */
 async function readInSlices(path: string): Promise<string> {
-  const descriptor = openSync(path, 'r')
+  using file = openFile(path, 'r')
   const buffer = Buffer.allocUnsafe(65_536)
   let text = ''
-  try {
-    for (;;) {
-      await nextTurn()
-      const endMs = performance.now() + SLICE_MS
-      do {
-        const length = readSync(descriptor, buffer)
-        if (length === 0) return text
-        text += buffer.toString('latin1', 0, length)
-      } while (performance.now() < endMs)
-    }
-  } finally {
-    closeSync(descriptor)
+  for (;;) {
+    await nextTurn()
+    const endMs = performance.now() + SLICE_MS
+    do {
+      const length = readSync(file.fd, buffer)
+      if (length === 0) return text
+      text += buffer.toString('latin1', 0, length)
+    } while (performance.now() < endMs)
   }
 }
 

@@ -275,9 +275,7 @@ export class TcpRelay implements Network {
 
   turnsBetween(a: EndpointId, b: EndpointId): TrafficTurns {
     const pair = [a, b].sort().join('|')
-    const turns = this.#turns.get(pair) ?? new TrafficTurns()
-    this.#turns.set(pair, turns)
-    return turns
+    return this.#turns.getOrInsertComputed(pair, () => new TrafficTurns())
   }
 
   /** Describes the callers' traffic with a member. An unidentified caller may be one of them. */
@@ -408,8 +406,7 @@ export class TcpRelay implements Network {
 
   #link(from: EndpointId, to: EndpointId): StreamLink {
     const name = `${from}>${to}`
-    const link = this.#links.get(name) ?? new StreamLink(from, to, this.#options.seed, this.#trace)
-    this.#links.set(name, link)
+    const link = this.#links.getOrInsertComputed(name, () => new StreamLink(from, to, this.#options.seed, this.#trace))
     if (this.#members.has(from) && this.#members.has(to)) link.turns ??= this.turnsBetween(from, to)
     return link
   }

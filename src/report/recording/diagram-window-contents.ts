@@ -4,7 +4,6 @@ import { ProbeTraffic } from '../../events/causality/probe-traffic.ts'
 import type { EventOf, MessageRecord } from '../../events/event-types.ts'
 import { compareIds, isService } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
-import { addToGroup } from '../../util/group-by.ts'
 import type { LogEvent, ShownOperation, TimeWindow, WindowDetail } from './model.ts'
 
 /** Maximum number of messages or operations buffered per window before sampling. */
@@ -106,7 +105,7 @@ export class WindowCollector {
     this.#counts.set(type, (this.#counts.get(type) ?? 0) + 1)
     if (this.#buffered >= MAX_BUFFERED) return
     this.#buffered += 1
-    addToGroup(this.#byType, type, record)
+    this.#byType.getOrInsert(type, []).push(record)
   }
 }
 

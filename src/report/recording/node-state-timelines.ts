@@ -29,8 +29,7 @@ export class NodeLanes {
     if (ids.length > 0) this.#order = ids
     for (const { id, state, weight, role } of faces) {
       if (this.#lanes.size >= MAX_NODES && !this.#lanes.has(id)) continue
-      const lane = this.#lanes.get(id) ?? new StateTimeline<NodeInterval>(isSameNodeState, this.#maxChanges)
-      this.#lanes.set(id, lane)
+      const lane = this.#lanes.getOrInsertComputed(id, () => new StateTimeline(isSameNodeState, this.#maxChanges))
       lane.push({ fromNs, state, weight, role })
     }
   }

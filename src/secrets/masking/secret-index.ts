@@ -25,11 +25,9 @@ export class SecretIndex {
   add(secret: string, label?: RegExp): void {
     for (const form of label === undefined ? searchedPartsOf(secret) : formsOf(secret)) {
       const code = startCode(form, 0)
-      const forms = this.#byStart.get(code) ?? new Map<string, Set<RegExp>>()
-      const labels = forms.get(form) ?? new Set<RegExp>()
+      const forms = this.#byStart.getOrInsertComputed(code, () => new Map())
+      const labels = forms.getOrInsertComputed(form, () => new Set())
       labels.add(label ?? ANYWHERE)
-      forms.set(form, labels)
-      this.#byStart.set(code, forms)
     }
   }
 

@@ -30,8 +30,7 @@ export function joinCoverage(
   const modes = new Map<string, { seeds: number; counts: Map<string, SituationCount> }>()
   for (const { mode, done, coverage } of reports) {
     if (coverage === undefined) continue
-    const sum = modes.get(mode) ?? { seeds: 0, counts: new Map<string, SituationCount>() }
-    modes.set(mode, sum)
+    const sum = modes.getOrInsertComputed(mode, () => ({ seeds: 0, counts: new Map<string, SituationCount>() }))
     sum.seeds += done
     for (const count of coverage) sum.counts.set(count.name, { ...count, seeds: count.seeds + (sum.counts.get(count.name)?.seeds ?? 0) })
   }

@@ -14,8 +14,7 @@ export class SimHistoryRecorder {
   #nextProcess = 0
 
   invoked(client: EndpointId, request: ClientRequest, atUs: number): void {
-    const process = this.#processes.get(client) ?? this.#nextProcess++
-    this.#processes.set(client, process)
+    const process = this.#processes.getOrInsertComputed(client, () => this.#nextProcess++)
     const mark = this.#transactions.invoked(client, requestOf(request))
     this.#marks.set(client, mark)
     this.history.push(Object.assign(invokeEvent(client, requestOf(request), atUs * 1000), mark, { process }))

@@ -92,8 +92,6 @@ export class LockQueueWorkload {
   }
 
   #client(id: EndpointId): ClientState {
-    const state = this.#clients.get(id) ?? { tokens: new Map(), receipt: null }
-    this.#clients.set(id, state)
-    return state
+    return this.#clients.getOrInsertComputed(id, () => ({ tokens: new Map(), receipt: null }))
   }
 }

@@ -92,11 +92,7 @@ export class KvOracle {
   }
 
   #writesOf(key: string): Write[] {
-    const existing = this.#writes.get(key)
-    if (existing !== undefined) return existing
-    const fresh: Write[] = []
-    this.#writes.set(key, fresh)
-    return fresh
+    return this.#writes.getOrInsert(key, [])
   }
 
   /** Checks a register read. It is stale if a write that was acknowledged before the read began had certainly overwritten its value. */
@@ -173,8 +169,7 @@ export class KvOracle {
 
   /** Lists and counters only grow, so a result must include everything returned before this operation began. */
   #checkMonotonic(invocation: KvInvocation, observed: string, now: number, holds: (before: string) => boolean): void {
-    const observations = this.#observations.get(invocation.key) ?? []
-    this.#observations.set(invocation.key, observations)
+    const observations = this.#observations.getOrInsert(invocation.key, [])
     const bad = observations.find((observation) => observation.returned < invocation.order && !holds(observation.observed))
     if (bad !== undefined)
       throw new Violation(

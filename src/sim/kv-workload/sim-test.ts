@@ -159,8 +159,6 @@ class KvSimTest implements SimTest, Workload {
   }
 
   #client(id: EndpointId): KvClientState {
-    const state = this.#clients.get(id) ?? { id, lastSeen: new Map(), sentValues: this.#sentValues, serial: 0 }
-    this.#clients.set(id, state)
-    return state
+    return this.#clients.getOrInsertComputed(id, () => ({ id, lastSeen: new Map(), sentValues: this.#sentValues, serial: 0 }))
   }
 }

@@ -391,9 +391,7 @@ export class SimRun implements RecoveryPhase {
 
   /** Returns a client, which is started if it is new. */
   #client(id: EndpointId): SimClientState {
-    const client = this.#clients.get(id) ?? { id, process: this.#world.addClient(id), pending: null }
-    this.#clients.set(id, client)
-    return client
+    return this.#clients.getOrInsertComputed(id, () => ({ id, process: this.#world.addClient(id), pending: null }))
   }
 
   /** Clients that send together wait for the next multiple of the mean think time, in whole milliseconds. */

@@ -97,8 +97,7 @@ export class ChoiceRecorder implements WorldObserver {
     if (readEnvelopeKind(bytes)?.kind !== 'fragment') return this.#messagesIn(bytes)
     // A corrupted fragment is a copy, which the receiver drops before reassembly.
     if (!this.#carried.has(bytes)) return []
-    const reassembler = this.#reassemblers.get(to) ?? new Reassembler()
-    this.#reassemblers.set(to, reassembler)
+    const reassembler = this.#reassemblers.getOrInsertComputed(to, () => new Reassembler())
     reassembler.expire(localUs)
     return addFragment(reassembler, from, bytes, localUs) === null ? [] : this.#messagesIn(bytes)
   }

@@ -32,9 +32,7 @@ export class SourceIndex {
 
   /** Returns the index of these folders of src/modes. If two declare a name, the earlier folder's counts. */
   static of(folders: readonly string[]): SourceIndex {
-    const index = SourceIndex.#known.get(folders.join()) ?? new SourceIndex(folders)
-    SourceIndex.#known.set(folders.join(), index)
-    return index
+    return SourceIndex.#known.getOrInsertComputed(folders.join(), () => new SourceIndex(folders))
   }
 
   private constructor(folders: readonly string[]) {

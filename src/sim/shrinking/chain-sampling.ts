@@ -81,9 +81,7 @@ function drawGuess(state: ShrinkState, { steps, scenario }: Trace, chains: reado
 const pinnedCache = new WeakMap<readonly TraceStep[], readonly TraceStep[]>()
 
 function pinnedSteps(state: ShrinkState, steps: readonly TraceStep[]): readonly TraceStep[] {
-  const pinned = pinnedCache.get(steps) ?? directRequests(state, steps)
-  pinnedCache.set(steps, pinned)
-  return pinned
+  return pinnedCache.getOrInsertComputed(steps, () => directRequests(state, steps))
 }
 
 /** Tries guesses until they have cost as much as `runs` runs of the current trace without finding a shorter one. */

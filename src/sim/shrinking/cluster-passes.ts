@@ -18,8 +18,9 @@ function isTested(state: ShrinkState, size: number, settings: Settings): boolean
   const { mode, model } = state
   if ((mode.validateSettings?.(settings, size) ?? null) !== null) return false
   if (model.takesAnyConfiguration) return true
-  const scenarios = sampled.get(state) ?? Array.from({ length: SAMPLED_SEEDS }, (_, at) => drawSimTest(mode, at + 1).scenario)
-  sampled.set(state, scenarios)
+  const scenarios = sampled.getOrInsertComputed(state, () =>
+    Array.from({ length: SAMPLED_SEEDS }, (_, at) => drawSimTest(mode, at + 1).scenario),
+  )
   return scenarios.some(
     (drawn) => drawn.directed === undefined && drawn.nodes.length === size && isDeepStrictEqual(drawn.settings, settings),
   )

@@ -22,11 +22,7 @@ type Adjacency = ReadonlyMap<EndpointId, readonly EndpointId[]>
 /** Groups endpoints that have the same fault towards the same peers. Blocked links come first, and two-way faults before one-way faults. */
 export function summariseLinkFaults(impaired: readonly ImpairedLink[], style: Style): readonly LinkFaultLine[] {
   const byDescription = new Map<string, ImpairedLink[]>()
-  for (const link of impaired.slice(0, MAX_LINKS)) {
-    const group = byDescription.get(link.words)
-    if (group === undefined) byDescription.set(link.words, [link])
-    else group.push(link)
-  }
+  for (const link of impaired.slice(0, MAX_LINKS)) byDescription.getOrInsert(link.words, []).push(link)
   const lines = [...byDescription].flatMap(([words, links]) => linesOf(words, links, style))
   return lines.sort((a, b) => Number(b.tone === 'bad') - Number(a.tone === 'bad'))
 }
@@ -61,11 +57,7 @@ function linesOf(words: string, links: readonly ImpairedLink[], { ascii }: Style
 
 function adjacencyOf(links: readonly ImpairedLink[]): Adjacency {
   const adjacency = new Map<EndpointId, EndpointId[]>()
-  for (const { from, to } of links) {
-    const others = adjacency.get(from)
-    if (others === undefined) adjacency.set(from, [to])
-    else others.push(to)
-  }
+  for (const { from, to } of links) adjacency.getOrInsert(from, []).push(to)
   for (const others of adjacency.values()) others.sort(compareEndpointNames)
   return adjacency
 }

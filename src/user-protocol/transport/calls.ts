@@ -84,8 +84,7 @@ export class Calls {
   #admit(from: Id, id: string): boolean {
     const { sessions } = this.#endpoint.step.state.durable
     const newest = sessions[from]?.seq ?? 0
-    const served = this.#served.get(from) ?? { floor: newest, above: new Set() }
-    this.#served.set(from, served)
+    const served = this.#served.getOrInsertComputed(from, () => ({ floor: newest, above: new Set() }))
     const seq = ordinalOf(id)
     if (seq <= served.floor || served.above.has(seq)) return false
     served.above.add(seq)

@@ -18,9 +18,9 @@ import {
 import { dirname, isAbsolute } from 'node:path'
 import { attempt } from '../attempt.ts'
 import { EnvironmentFailure, systemReasonOf } from './environment-errors.ts'
+import { openFile } from './open-file.ts'
 import { OPEN_DESCRIPTOR } from './output-guard.ts'
 import { rawPath } from './raw-paths.ts'
-import { withOpenFile } from './with-open-file.ts'
 
 type Content = string | Uint8Array
 
@@ -97,7 +97,7 @@ function create(file: string, content: Content, { mode = 0o666, isTransient }: W
     // Only the owner can open the draft of an existing file, until it has that file's permissions.
     const flush = old !== undefined && isTransient !== true
     writeFileSync(rawPath(file), content, { flag: 'wx', mode: old === undefined ? mode : 0o600, flush })
-    if (old !== undefined) withOpenFile(rawPath(file), 'r', (fd) => copyPermissions(fd, old))
+    if (old !== undefined) copyPermissions(file, old)
   } catch (error) {
     if (Object(error).code !== 'EEXIST') remove(file)
     throw error
@@ -105,7 +105,9 @@ function create(file: string, content: Content, { mode = 0o666, isTransient }: W
 }
 
 /** Only root can give a file away, and some file systems have no permissions, so a refusal is no error. */
-function copyPermissions(fd: number, { uid, gid, mode }: Stats): void {
+function copyPermissions(file: string, { uid, gid, mode }: Stats): void {
+  using opened = openFile(rawPath(file), 'r')
+  const { fd } = opened
   attempt(() => fchownSync(fd, -1, gid))
   attempt(() => fchownSync(fd, uid, -1))
   attempt(() => fchmodSync(fd, mode & 0o777))
@@ -113,17 +115,16 @@ function copyPermissions(fd: number, { uid, gid, mode }: Stats): void {
 
 /** Writes a file that cannot be renamed over. The file grows first, so a full disk is met before any of its old bytes change. */
 function overwrite(file: string, bytes: Uint8Array): void {
-  withOpenFile(rawPath(file), 'r+', (fd) => {
-    const { size } = fstatSync(fd)
-    try {
-      writeFileSync(rawPath(file), bytes.subarray(size), { flag: 'a' })
-    } catch (error) {
-      ftruncateSync(fd, size)
-      throw error
-    }
-    writeFileSync(fd, bytes)
-    ftruncateSync(fd, bytes.length)
-  })
+  using opened = openFile(rawPath(file), 'r+')
+  const { size } = fstatSync(opened.fd)
+  try {
+    writeFileSync(rawPath(file), bytes.subarray(size), { flag: 'a' })
+  } catch (error) {
+    ftruncateSync(opened.fd, size)
+    throw error
+  }
+  writeFileSync(opened.fd, bytes)
+  ftruncateSync(opened.fd, bytes.length)
 }
 
 function remove(file: string): void {

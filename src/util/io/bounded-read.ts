@@ -1,5 +1,7 @@
 /** Reads a user's file whole, up to a limit. The limit also holds for a pipe or a device, which states no size. */
-import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
+
+import { fstatSync, readSync } from 'node:fs'
+import { openFile } from './open-file.ts'
 import { rawPath } from './raw-paths.ts'
 import { TextDecodingError } from './text-decoding.ts'
 
@@ -18,21 +20,18 @@ export class FileTooLarge extends TextDecodingError {
 
 /** Throws FileTooLarge, or the system's error. */
 export function readBounded(path: string, maxBytes: number = MAX_FILE_BYTES): Buffer {
-  const fd = openSync(rawPath(path), 'r')
-  try {
-    const { size } = fstatSync(fd)
-    if (size > maxBytes) throw new FileTooLarge(maxBytes)
-    const chunks: Buffer[] = []
-    let total = 0
-    for (let chunk = readChunk(fd, size || CHUNK_BYTES); chunk.length > 0; chunk = readChunk(fd, CHUNK_BYTES)) {
-      total += chunk.length
-      if (total > maxBytes) throw new FileTooLarge(maxBytes)
-      chunks.push(chunk)
-    }
-    return Buffer.concat(chunks)
-  } finally {
-    closeSync(fd)
+  using file = openFile(rawPath(path), 'r')
+  const { fd } = file
+  const { size } = fstatSync(fd)
+  if (size > maxBytes) throw new FileTooLarge(maxBytes)
+  const chunks: Buffer[] = []
+  let total = 0
+  for (let chunk = readChunk(fd, size || CHUNK_BYTES); chunk.length > 0; chunk = readChunk(fd, CHUNK_BYTES)) {
+    total += chunk.length
+    if (total > maxBytes) throw new FileTooLarge(maxBytes)
+    chunks.push(chunk)
   }
+  return Buffer.concat(chunks)
 }
 
 /** Fills the chunk unless the file ends, so that a pipe which gives one byte at a time does not cost a chunk for each. */

@@ -65,8 +65,7 @@ export class LeaseGrantor extends DilatedClock {
 
   /** Gives a thread or process its slot, which later incarnations with this name take over. `cpuMs` applies until its first heartbeat. */
   admit(name: string, cpuMs: Heartbeat['cpuMs']): SharedDilation {
-    const slot = this.#slots.get(name) ?? this.#slots.size
-    this.#slots.set(name, slot)
+    const slot = this.#slots.getOrInsert(name, this.#slots.size)
     attempt(() => this.#file?.writeHeartbeat(slot, { dueMs: this.nowNs() / 1e6, cpuMs, handlerThread: null }))
     return { file: this.#path, slot, startWallMs: this.startWallMs }
   }

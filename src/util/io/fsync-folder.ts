@@ -1,27 +1,25 @@
 /** Fsyncs a folder, which makes the creation and deletion of its files durable. */
-import { closeSync, fsync, fsyncSync, openSync } from 'node:fs'
+
+import { fsync, fsyncSync } from 'node:fs'
+import { openFile } from './open-file.ts'
 
 /** Error codes of file systems that cannot fsync a folder, such as some network shares and shared folders of virtual machines. */
 const UNSUPPORTED_CODES = ['EINVAL', 'EBADF', 'ENOSYS', 'ENOTSUP', 'EOPNOTSUPP', 'EISDIR']
 
 /** Fsyncs a folder. Rejects on a disk error, but not if the file system does not support the call. */
 export async function syncFolder(path: string): Promise<void> {
-  const fd = openSync(path, 'r')
-  try {
-    await new Promise<void>((resolve, reject) => fsync(fd, (error) => (error === null || isUnsupported(error) ? resolve() : reject(error))))
-  } finally {
-    closeSync(fd)
-  }
+  using folder = openFile(path, 'r')
+  await new Promise<void>((resolve, reject) =>
+    fsync(folder.fd, (error) => (error === null || isUnsupported(error) ? resolve() : reject(error))),
+  )
 }
 
 export function syncFolderBlocking(path: string): void {
-  const fd = openSync(path, 'r')
+  using folder = openFile(path, 'r')
   try {
-    fsyncSync(fd)
+    fsyncSync(folder.fd)
   } catch (error) {
     if (!(error instanceof Error && isUnsupported(error))) throw error
-  } finally {
-    closeSync(fd)
   }
 }
 

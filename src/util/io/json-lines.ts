@@ -41,21 +41,17 @@ export async function* readJsonLineBatches(path: string, skipped: SkippedLines):
 
 /** Returns the `time` field of the last complete line, or 0 if there is none. */
 export async function lastTimeNs(path: string): Promise<number> {
-  const file = await open(path, 'r').catch(() => null)
+  await using file = await open(path, 'r').catch(() => null)
   if (file === null) return 0
-  try {
-    const { size } = await file.stat()
-    const length = Math.min(size, TAIL_BYTES)
-    const { buffer } = await file.read(Buffer.alloc(length), 0, length, size - length)
-    const lines = buffer.toString('utf8').split('\n').reverse()
-    for (const line of lines) {
-      const time = asFiniteNumber(parseJsonObject(line)?.time)
-      if (time !== null) return time
-    }
-    return 0
-  } finally {
-    await file.close()
+  const { size } = await file.stat()
+  const length = Math.min(size, TAIL_BYTES)
+  const { buffer } = await file.read(Buffer.alloc(length), 0, length, size - length)
+  const lines = buffer.toString('utf8').split('\n').reverse()
+  for (const line of lines) {
+    const time = asFiniteNumber(parseJsonObject(line)?.time)
+    if (time !== null) return time
   }
+  return 0
 }
 
 export function parseJsonObject(line: string): JsonObject | null {

@@ -18,17 +18,14 @@ export class KeyedMutex {
   }
 
   #mutexFor(key: string): Mutex {
-    const mutex = this.#mutexes.get(key) ?? new Mutex()
-    this.#mutexes.set(key, mutex)
-    return mutex
+    return this.#mutexes.getOrInsertComputed(key, () => new Mutex())
   }
 }
 
 /** Runs `work` as soon as nobody holds the mutex; `work` does not lock it. Returns null if `signal` aborts first. */
 export async function runWhenUnlocked<T>(mutex: Mutex, work: () => Promise<T>, signal?: AbortSignal): Promise<T | null> {
-  const linkedSignal = new LinkedAbortSignal(signal)
+  using linkedSignal = new LinkedAbortSignal(signal)
   // Loop, because an earlier waiter may have locked the mutex in the meantime.
   while (mutex.isLocked() && !linkedSignal.signal.aborted) await Promise.race([mutex.waitForUnlock(), linkedSignal.whenAborted])
-  linkedSignal.release()
   return mutex.isLocked() ? null : work()
 }

@@ -4,10 +4,10 @@
  */
 import { lstatSync, readlinkSync, readSync, type Stats, statSync } from 'node:fs'
 import { basename, dirname, isAbsolute } from 'node:path'
+import { openFile } from './open-file.ts'
 import type { OutputKind } from './output-kinds.ts'
 import { rawPath } from './raw-paths.ts'
 import { encodingOf } from './text-decoding.ts'
-import { withOpenFile } from './with-open-file.ts'
 
 export interface Output {
   /** The flag or command that names the file, such as `--json`. */
@@ -115,7 +115,8 @@ function statsOf(path: string): Stats | undefined {
 function beginningOf(path: string): string | null {
   const buffer = Buffer.allocUnsafe(BEGINNING_BYTES)
   try {
-    const length = withOpenFile(path, 'r', (fd) => readSync(fd, buffer))
+    using file = openFile(path, 'r')
+    const length = readSync(file.fd, buffer)
     // Git or an editor may have added a byte-order mark, or changed the line endings. Excel saves "Unicode text" as UTF-16.
     const beginning = buffer.subarray(0, length)
     return new TextDecoder(encodingOf(beginning)).decode(beginning).replaceAll('\r\n', '\n')

@@ -7,10 +7,12 @@
  * knows a change by the time that it applies. A message could not ensure that: a paused process runs its timers before it reads its input.
  * A jump of stopped time needs no notice, because a stopped clock looks at the file whenever it is read.
  */
-import { appendFileSync, closeSync, openSync, readSync, statSync } from 'node:fs'
+
+import { appendFileSync, readSync, statSync } from 'node:fs'
 import { hostNsAt, labNsAt, type SpeedChange, speedAt } from '../lab-time.ts'
 import { timeUserCallbacks } from '../user-callbacks.ts'
 import { type DilatedClock, LeaseFollower, LeaseGrantor, type SharedDilation } from './dilated-clock.ts'
+import { openFile } from './open-file.ts'
 import { UserCodeTimer } from './user-code-timer.ts'
 
 const REFRESH_NS = 50e6
@@ -325,10 +327,6 @@ export class RunClock {
 
 function readRange(file: string, start: number, end: number): string {
   const bytes = Buffer.alloc(end - start)
-  const fd = openSync(file, 'r')
-  try {
-    return bytes.toString('latin1', 0, readSync(fd, bytes, 0, bytes.length, start))
-  } finally {
-    closeSync(fd)
-  }
+  using opened = openFile(file, 'r')
+  return bytes.toString('latin1', 0, readSync(opened.fd, bytes, 0, bytes.length, start))
 }

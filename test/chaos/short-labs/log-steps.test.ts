@@ -1,7 +1,7 @@
 import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { logStepsOf } from '../../../src/chaos/short-labs/log-steps.ts'
-import { hasPattern } from '../../../src/util/line-pattern.ts'
+import { containsGlob } from '../../../src/util/glob.ts'
 
 const line = (ms, text, node = 'n1') => ({ atNs: ms * 1e6, node, text })
 const phrases = (during, usual = [], mask = (text) => text, otherRun = null) =>
@@ -63,7 +63,7 @@ describe('the steps in a log', () => {
       fc.property(fc.array(text, { maxLength: 12 }), (texts) => {
         const during = texts.map((own, at) => line(100 * at, own))
         for (const { phrase, atNs } of logStepsOf({ usual: [], during, otherRun: during, mask: (own) => own }))
-          expect(during.find((one) => hasPattern(one.text, phrase))?.atNs).toBe(atNs)
+          expect(during.find((one) => containsGlob(phrase, one.text))?.atNs).toBe(atNs)
       }),
     )
   })

@@ -5,7 +5,7 @@ import { setImmediate } from 'node:timers/promises'
 import { stripVTControlCharacters } from 'node:util'
 import { LOG_SIZES_FILE, LONGEST_SAMPLE_MS, type LogSizes } from '../../../lab/run/recording/log-sizes.ts'
 import { attempt } from '../../../util/attempt.ts'
-import { withOpenFile } from '../../../util/io/with-open-file.ts'
+import { openFile } from '../../../util/io/open-file.ts'
 import { readLines } from '../recording/recording.ts'
 import type { Mask } from './report-text.ts'
 
@@ -106,7 +106,8 @@ function readWholeLines(file: string, from: number, to: number, isEndOfFile: boo
   // The byte before the first line tells whether that line is whole.
   const start = Math.max(0, from - 1)
   const buffer = Buffer.alloc(to - start)
-  withOpenFile(file, 'r', (fd) => readSync(fd, buffer, 0, buffer.length, start))
+  using log = openFile(file, 'r')
+  readSync(log.fd, buffer, 0, buffer.length, start)
   const first = from === 0 ? 0 : buffer.indexOf('\n') + 1 || buffer.length
   const ends: number[] = []
   for (let at = buffer.indexOf('\n', first); at !== -1; at = buffer.indexOf('\n', at + 1)) ends.push(start + at + 1)

@@ -1,6 +1,5 @@
 /** Finds the anomalies that make a kafka run invalid in Maelstrom, and the near relatives that Maelstrom lets pass. */
 import type { HistoryOperation } from '../../../history/operation-pairing.ts'
-import { addToGroup } from '../../../util/group-by.ts'
 import { clientOf, describeEntry, describeKey, describeMessage, type Finding, type Findings, offsetToEdn } from './findings.ts'
 import { indexOf, type KafkaHistory, type KeyLog, type LogEntry, type Message } from './kafka-history.ts'
 
@@ -28,7 +27,7 @@ export function checkLog(log: KeyLog, anomalies: Anomalies, gaps: Gaps): void {
   const places = new Map<Message, LogEntry[]>()
   for (const { slot } of log.ordered) {
     const { entries } = slot
-    for (const entry of entries) addToGroup(places, entry.message, entry)
+    for (const entry of entries) places.getOrInsert(entry.message, []).push(entry)
     const [first, second] = entries
     if (first === undefined || second === undefined) continue
     anomalies.add('inconsistent-offsets', () => ({
@@ -121,8 +120,7 @@ export function checkProcessOrder({ acknowledged }: KafkaHistory, anomalies: Ano
   const memories = new Map<number, ProcessMemory>()
   for (const one of acknowledged) {
     const { process } = one.operation.invoke
-    const memory: ProcessMemory = memories.get(process) ?? { sent: new Map(), polled: new Map(), assigned: new Set() }
-    memories.set(process, memory)
+    const memory: ProcessMemory = memories.getOrInsertComputed(process, () => ({ sent: new Map(), polled: new Map(), assigned: new Set() }))
     if (one.f === 'assign') {
       memory.assigned = one.keys
       for (const map of [memory.sent, memory.polled]) for (const key of map.keys()) if (!one.keys.has(key)) map.delete(key)

@@ -1,7 +1,6 @@
 /** Finds faults of a kafka node that Maelstrom does not look for: in committed offsets, in the order of sends, and in final polls. */
 import type { HistoryOperation } from '../../../history/operation-pairing.ts'
 import { isObject, parseExact } from '../../../util/exact-json.ts'
-import { addToGroup } from '../../../util/group-by.ts'
 import { recordedNodeOf } from '../workload-operations.ts'
 import { describeSendOrder, type Gaps } from './anomalies.ts'
 import { clientOf, describeEntry, describeKey } from './findings.ts'
@@ -97,12 +96,13 @@ export function checkCommittedOffsets({ operations, acknowledged }: KafkaHistory
         // biome-ignore lint/complexity/useMathMinMax: Math.max takes no bigint.
         const offset = entries.reduce((highest, entry) => (entry.offset > highest ? entry.offset : highest), 0n)
         const sentAt = entries.reduce((latest, { message }) => Math.max(latest, message.sends[0]?.begin ?? -1), -1)
-        if (entries.length > 0) addToGroup(byKey, key, { operation, offset, sentAt })
+        if (entries.length > 0) byKey.getOrInsert(key, []).push({ operation, offset, sentAt })
       }
     } else if (one.f === 'assign') {
       const listed = offsetsInFact(operation, 'committed')
       if (listed !== null)
-        for (const key of new Set([...one.keys, ...listed.keys()])) addToGroup(byKey, key, { operation, listed: listed.get(key) ?? null })
+        for (const key of new Set([...one.keys, ...listed.keys()]))
+          byKey.getOrInsert(key, []).push({ operation, listed: listed.get(key) ?? null })
     }
   }
   // A poll that is still pending may have committed anything, so later answers cannot be judged.
@@ -111,7 +111,7 @@ export function checkCommittedOffsets({ operations, acknowledged }: KafkaHistory
     if (operation.f !== 'poll' || operation.outcome === 'ok') continue
     if (operation.completion === null) judgedUntil = Math.min(judgedUntil, operation.begin)
     // A refused commit counts as possible too: a node may have stored some of its keys before it refused another.
-    for (const [key, offset] of offsetsInFact(operation, 'committing') ?? []) addToGroup(byKey, key, { operation, offset })
+    for (const [key, offset] of offsetsInFact(operation, 'committing') ?? []) byKey.getOrInsert(key, []).push({ operation, offset })
   }
   for (const node of new Set(operations.map(recordedNodeOf))) {
     for (const [key, items] of byKey) {

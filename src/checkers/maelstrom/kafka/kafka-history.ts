@@ -55,11 +55,7 @@ export interface KafkaHistory {
 
 export function readKafkaHistory(operations: readonly HistoryOperation[]): KafkaHistory {
   const logs = new Map<string, KeyLog>()
-  const logOf = (key: string): KeyLog => {
-    const log = logs.get(key) ?? { key, messages: new Map(), slots: new Map(), ordered: [] }
-    logs.set(key, log)
-    return log
-  }
+  const logOf = (key: string): KeyLog => logs.getOrInsertComputed(key, () => ({ key, messages: new Map(), slots: new Map(), ordered: [] }))
   const acknowledged: KafkaOperation[] = []
   for (const operation of operations) {
     const read = operation.f === 'send' ? readSend(operation, logOf) : operation.outcome === 'ok' ? readConsumer(operation, logOf) : null
@@ -119,11 +115,7 @@ function identityOf(value: Json): number | string {
 }
 
 function messageOf(log: KeyLog, value: Json): Message {
-  const known = log.messages.get(identityOf(value))
-  if (known !== undefined) return known
-  const message = { value, sends: [], firstPoll: null }
-  log.messages.set(identityOf(value), message)
-  return message
+  return log.messages.getOrInsertComputed(identityOf(value), () => ({ value, sends: [], firstPoll: null }))
 }
 
 /** The most messages kept for one offset. Two prove the conflict, and a node that gives every message offset 0 must not cost more. */
@@ -131,11 +123,7 @@ const MAX_MESSAGES_PER_OFFSET = 8
 
 function addEntry(log: KeyLog, offset: Json | undefined, message: Message, operation: HistoryOperation): LogEntry {
   const identity = identityOf(offset ?? null)
-  let slot = log.slots.get(identity)
-  if (slot === undefined) {
-    slot = { offset: parseOffset(offset, operation), index: -1, entries: [] }
-    log.slots.set(identity, slot)
-  }
+  const slot = log.slots.getOrInsertComputed(identity, () => ({ offset: parseOffset(offset, operation), index: -1, entries: [] }))
   const entry = { log, slot, offset: slot.offset, message, operation }
   const others = slot.entries
   if (others.length < MAX_MESSAGES_PER_OFFSET && !others.some((other) => other.message === message)) others.push(entry)

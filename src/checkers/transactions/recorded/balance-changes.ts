@@ -2,7 +2,6 @@
 import Big from 'big.js'
 import { isEarlierWrite } from '../../../history/earlier-run-writes.ts'
 import { parseDecimal } from '../../../util/decimal.ts'
-import { addToGroup } from '../../../util/group-by.ts'
 import type { Interval } from './interval-index.ts'
 import type { KnownValue } from './key-accesses.ts'
 import type { RecordedTransaction } from './recorded-transactions.ts'
@@ -30,7 +29,7 @@ export function sumOf(numbers: readonly (Big | null)[]): Big | null {
 export function balanceChanges(transactions: readonly RecordedTransaction[], keys: ReadonlySet<string>): Map<string, BalanceChange[]> {
   const writersByKey = new Map<string, RecordedTransaction[]>()
   for (const writer of transactions)
-    for (const key of writer.writes.keys()) if (writer.outcome !== 'fail' && keys.has(key)) addToGroup(writersByKey, key, writer)
+    for (const key of writer.writes.keys()) if (writer.outcome !== 'fail' && keys.has(key)) writersByKey.getOrInsert(key, []).push(writer)
   for (const writers of writersByKey.values()) writers.sort((a, b) => a.commitBegin - b.commitBegin)
   return new Map([...writersByKey].map(([key, writers]) => [key, changesOf(key, writers)]))
 }

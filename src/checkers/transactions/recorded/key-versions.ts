@@ -1,7 +1,6 @@
 /** Works out which write each read of a key saw, although values may repeat: by the store's name for the version, or else by elimination. */
 import { isEarlierWrite } from '../../../history/earlier-run-writes.ts'
 import { INITIAL_VERSION } from '../../../models/transactions.ts'
-import { addToGroup } from '../../../util/group-by.ts'
 import { type Interval, IntervalIndex } from './interval-index.ts'
 import { comparableValue, type KeyAccess, type KnownValue } from './key-accesses.ts'
 import type { RecordedTransaction } from './recorded-transactions.ts'
@@ -66,8 +65,8 @@ export class KeyVersions {
     const isInstallable = kind === 'final' && writer.outcome !== 'fail'
     this.#hasEarlierRun ||= isEarlierWrite(write.operation.invoke)
     this.#byWrite.set(write, version)
-    if (writer.version !== undefined) addToGroup(this.#byName, writer.version, version)
-    addToGroup(this.#allByValue, comparableValue(value), version)
+    if (writer.version !== undefined) this.#byName.getOrInsert(writer.version, []).push(version)
+    this.#allByValue.getOrInsert(comparableValue(value), []).push(version)
     if (!isInstallable) return
     this.#installable.add(version)
     addByValue(this.#byValue, version)
@@ -146,8 +145,7 @@ function candidatesBefore(indexes: readonly IntervalIndex<KeyVersion>[], positio
 
 function addByValue(byValue: VersionsByValue, version: KeyVersion): void {
   const value = comparableValue(version.value)
-  const index = byValue.get(value) ?? new IntervalIndex<KeyVersion>()
-  byValue.set(value, index)
+  const index = byValue.getOrInsertComputed(value, () => new IntervalIndex())
   index.add(version)
 }
 
@@ -158,11 +156,7 @@ export function mayBeEqual(a: KnownValue, b: KnownValue): boolean {
 /** Returns a function that gives the versions of a key. */
 export function indexVersions(transactions: readonly RecordedTransaction[]): (key: string) => KeyVersions {
   const keys = new Map<string, KeyVersions>()
-  const versionsOf = (key: string): KeyVersions => {
-    const versions = keys.get(key) ?? new KeyVersions(key)
-    keys.set(key, versions)
-    return versions
-  }
+  const versionsOf = (key: string): KeyVersions => keys.getOrInsertComputed(key, () => new KeyVersions(key))
   for (const writer of transactions.filter(({ writes }) => writes.size > 0).sort((a, b) => a.commitBegin - b.commitBegin))
     for (const access of writer.accesses) if (access.isWrite) versionsOf(access.key).addWrite(writer, access)
   return versionsOf

@@ -30,8 +30,7 @@ export function recordedLists(transactions: readonly RecordedTransaction[]): Rea
   const byId = new Map<number, RecordedList>()
   for (const transaction of transactions)
     for (const [name, id, element] of listStepsOf(transaction)) {
-      const list = byId.get(id) ?? emptyList(id)
-      byId.set(id, list)
+      const list = byId.getOrInsertComputed(id, () => emptyList(id))
       if (name === 'append') addAppender(list, element, transaction)
     }
   for (const id of byId.size === 0 ? [] : listsOfOtherOperations(transactions)) if (!byId.has(id)) byId.set(id, emptyList(id))

@@ -1,5 +1,4 @@
 /** Builds the table of the transactions on ordinary keys, in which each version has a number, and orders each key's versions. */
-import { addToGroup } from '../../../util/group-by.ts'
 import { formatHistoryValue } from '../../explain/value-format.ts'
 import { NONE } from '../../int-column.ts'
 import type { VersionOrder } from '../graph/dependencies.ts'
@@ -166,7 +165,7 @@ function orderVersions(table: TransactionTable, installed: (id: number) => Insta
   const byKey = new Map<number, Installation[]>()
   for (let id = 0; id < versions.keyOf.length; id++) {
     const installation = installed(id)
-    if (installation !== null) addToGroup(byKey, versions.keyOf.get(id), installation)
+    if (installation !== null) byKey.getOrInsert(versions.keyOf.get(id), []).push(installation)
   }
   for (const installations of byKey.values()) {
     orderByTimestamp(graph, installations)

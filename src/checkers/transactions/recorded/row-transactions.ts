@@ -6,7 +6,6 @@ import { matchesQuery, parseSelectQuery, type SelectQuery } from '../../../model
 import { decodeColumns } from '../../../models/tables/table-row.ts'
 import { INITIAL_VERSION } from '../../../models/transactions.ts'
 import { detailsInFacts } from '../../../protocol/result-details.ts'
-import { addToGroup } from '../../../util/group-by.ts'
 import { valueTextOf } from '../../operation-helpers.ts'
 import type { KeyAccess } from './key-accesses.ts'
 import { finalWrites, type RecordedTransaction } from './recorded-transactions.ts'
@@ -90,7 +89,7 @@ function statementAccesses(
   const unseen = scans.flatMap((scan) => keysByFragment.get(scan) ?? []).filter((key) => !seen.has(key))
   const partsByRow = new Map<string, RowRead[]>()
   for (const read of [...reads, ...unseen.map((key) => ({ key, columns: null, version: INITIAL_VERSION }))])
-    addToGroup(partsByRow, splitRowKey(read.key).primaryKey, read)
+    partsByRow.getOrInsert(splitRowKey(read.key).primaryKey, []).push(read)
   const query = queryOf(operation)
   const scanned = [...partsByRow].flatMap(([primaryKey, parts]) =>
     parts.map((part): KeyAccess => {

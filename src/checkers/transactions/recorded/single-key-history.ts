@@ -7,7 +7,6 @@ import type { HistoryEvent } from '../../../history/event-types.ts'
 import { type HistoryOperation, pairOperations } from '../../../history/operation-pairing.ts'
 import { modeStoreOf } from '../../../models/mode-stores.ts'
 import { formatListElement, listKey } from '../../../models/transactions.ts'
-import { addToGroup } from '../../../util/group-by.ts'
 import { ASSUMED_WRITE } from '../../operation-helpers.ts'
 import { type Interval, indexIntervals } from './interval-index.ts'
 import type { KeyAccess } from './key-accesses.ts'
@@ -46,7 +45,7 @@ export function singleKeyHistory(history: readonly HistoryEvent[]): SingleKeyHis
   for (const transaction of transactions) {
     const [first] = transaction.operations
     if (transaction.kind === 'plain' && first?.key != null && first.completion?.facts?.at === undefined)
-      addToGroup(plainByKey, first.key, transaction)
+      plainByKey.getOrInsert(first.key, []).push(transaction)
   }
 
   const lists = recordedLists(transactions)
@@ -83,9 +82,9 @@ function findBlindSpots(transactions: readonly RecordedTransaction[], lists: Rea
   for (const transaction of transactions) {
     const { kind, outcome, commitBegin: begin, end, writes } = transaction
     if (kind === 'plain' || outcome === 'fail') continue
-    for (const { key, value } of writes.values()) if (value === undefined) addToGroup(spots, key, { begin, end })
+    for (const { key, value } of writes.values()) if (value === undefined) spots.getOrInsert(key, []).push({ begin, end })
     for (const [name, id] of listStepsOf(transaction))
-      if (name === 'append' && lists.get(listKey(id))?.flaw !== null) addToGroup(spots, listKey(id), { begin, end })
+      if (name === 'append' && lists.get(listKey(id))?.flaw !== null) spots.getOrInsert(listKey(id), []).push({ begin, end })
   }
   return spots
 }
@@ -147,7 +146,7 @@ function excuseReads(
   const knownWriters = new Map<string, RecordedTransaction[]>()
   for (const writer of transactions)
     for (const [key, { value }] of writer.writes)
-      if (writer.outcome === 'ok' && value !== undefined && blindSpots.has(key)) addToGroup(knownWriters, key, writer)
+      if (writer.outcome === 'ok' && value !== undefined && blindSpots.has(key)) knownWriters.getOrInsert(key, []).push(writer)
   for (const [key, spots] of blindSpots) {
     const plain = plainByKey.get(key) ?? []
     const writers = knownWriters.get(key) ?? []
@@ -192,7 +191,7 @@ class HistoryRewriter {
   }
 
   addWrite(transaction: RecordedTransaction, write: PlainWrite): void {
-    addToGroup(this.#writes, transaction, write)
+    this.#writes.getOrInsert(transaction, []).push(write)
   }
 
   finish(): HistoryEvent[] {
@@ -205,7 +204,7 @@ class HistoryRewriter {
       for (const { f, key, value, result, facts } of writes) {
         process += 1
         if (facts !== ASSUMED_WRITE) this.#origins.set(process, transaction)
-        addToGroup(added, commitBegin, {
+        added.getOrInsert(commitBegin, []).push({
           process,
           type: 'invoke',
           f,
@@ -217,7 +216,7 @@ class HistoryRewriter {
         })
         if (outcome === 'info') continue
         const completion: HistoryEvent = { process, type: outcome, f, key, value: result, time: endNs, client }
-        addToGroup(added, end, facts === undefined ? completion : { ...completion, facts })
+        added.getOrInsert(end, []).push(facts === undefined ? completion : { ...completion, facts })
       }
     }
     const events: HistoryEvent[] = []

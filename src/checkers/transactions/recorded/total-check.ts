@@ -3,7 +3,6 @@
  * write is a deposit: it moves the expected sum by its amount, or, if that is not known, the next reading sets the sum anew.
  */
 import Big from 'big.js'
-import { addToGroup } from '../../../util/group-by.ts'
 import { plural } from '../../../util/plural.ts'
 import type { Verdict } from '../../checker.ts'
 import { formatHistoryValue } from '../../explain/value-format.ts'
@@ -188,7 +187,7 @@ function finalReading(
   const readsByKey = new Map<string, KeyAccess[]>()
   for (const { kind, accesses } of transactions)
     for (const read of kind === 'plain' ? accesses : [])
-      if (read.operation.f === 'get' && changes.has(read.key)) addToGroup(readsByKey, read.key, read)
+      if (read.operation.f === 'get' && changes.has(read.key)) readsByKey.getOrInsert(read.key, []).push(read)
   const reads: KeyAccess[] = []
   /** Each account kept its last value at least from `steadyFrom` until `steadyUntil`. */
   let [steadyFrom, steadyUntil] = [-1, Number.POSITIVE_INFINITY]

@@ -74,8 +74,7 @@ export class EtcdSession implements Session {
 
   async #watch({ key, value }: Operation, client: ClientContext): Promise<Outcome> {
     const { node, watches, token, settings } = this.#options
-    const watch = watches.get(key) ?? new EtcdWatch(key)
-    watches.set(key, watch)
+    const watch = watches.getOrInsertComputed(key, () => new EtcdWatch(key))
     const { signal } = client
     const open = async (): Promise<Gateway> => Gateway.open(await client.addressOf(node, 'client'), signal)
     const waitMs = Math.min(durationMsOf(value), WATCH_WAIT_SHARE * client.timeoutMs)

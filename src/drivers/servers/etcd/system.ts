@@ -167,8 +167,7 @@ export class EtcdSystem implements ServerSystem {
 
   async connect(client: ClientContext, node: EndpointId): Promise<Session> {
     const gateway = await Gateway.open(await client.addressOf(node, 'client'), client.signal)
-    const watches = this.#watches.get(client.id) ?? new Map<string, EtcdWatch>()
-    this.#watches.set(client.id, watches)
+    const watches = this.#watches.getOrInsertComputed(client.id, () => new Map())
     return new EtcdSession(gateway, { node, watches, token: () => this.#token, settings: () => this.#host.settings })
   }
 

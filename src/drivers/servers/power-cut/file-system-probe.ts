@@ -1,5 +1,5 @@
 /** Tests whether a power cut works on a file system. The kernel's documentation leaves the meaning of extents to each one. */
-import { type FileHandle, mkdtemp, open, readFile, rm } from 'node:fs/promises'
+import { type FileHandle, mkdtempDisposable, open, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { messageOf } from '../../../util/error-message.ts'
 import { readExtents } from './file-extents.ts'
@@ -35,16 +35,11 @@ interface ScratchFile {
 }
 
 async function withScratchFile<T>(folder: string, use: (scratch: ScratchFile) => Promise<T>): Promise<T> {
-  const dir = await mkdtemp(join(folder, '.probe-'))
+  await using temporary = await mkdtempDisposable(join(folder, '.probe-'))
+  const dir = temporary.path
   const path = join(dir, 'sample')
-  let file: FileHandle | undefined
-  try {
-    file = await open(path, 'wx')
-    return await use({ dir, path, file })
-  } finally {
-    await file?.close()
-    await rm(dir, { recursive: true, force: true })
-  }
+  await using file = await open(path, 'wx')
+  return await use({ dir, path, file })
 }
 
 async function findFlaw({ path, file }: ScratchFile): Promise<string | null> {

@@ -1,7 +1,7 @@
 /** Reads the output of one incarnation of a server, for forbidden lines and for the reason of its crash. */
 import { stripVTControlCharacters } from 'node:util'
 import { type FatalLine, signatureOf } from '../../../protocol/fatal-line.ts'
-import { hasPattern } from '../../../util/line-pattern.ts'
+import { containsGlob } from '../../../util/glob.ts'
 
 /** The reasons for a crash, the most telling first. Redis and Valkey write `is not true` for an assertion, and `Guru Meditation` for a panic. */
 const CRASH_REASONS = [
@@ -75,7 +75,7 @@ export class LogWatch {
   #judge(line: Line): void {
     const { patterns, onFatal, onAlarming } = this.#options
     if (patterns?.length === 0 && ALARMING.test(line.text)) onAlarming(line.text)
-    if (this.#signatures.size >= MAX_FINDINGS || !patterns?.some((pattern) => hasPattern(line.text, pattern))) return
+    if (this.#signatures.size >= MAX_FINDINGS || !patterns?.some((pattern) => containsGlob(pattern, line.text))) return
     const signature = signatureOf(line.text)
     if (this.#signatures.has(signature)) return
     this.#signatures.add(signature)

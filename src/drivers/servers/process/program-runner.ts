@@ -253,9 +253,10 @@ export class ProgramRunner {
   #logOf(id: EndpointId): BoundedLog {
     const file = join(this.#options.runDir, 'nodes', `${id}.log`)
     // Only the user may read the log, since a server may print its configuration with the password.
-    const log = this.#logs.get(id) ?? new BoundedLog({ file, maxBytes: MAX_LOG_BYTES, keptBytes: KEPT_LOG_BYTES, mode: 0o600 })
-    this.#logs.set(id, log)
-    return log
+    return this.#logs.getOrInsertComputed(
+      id,
+      () => new BoundedLog({ file, maxBytes: MAX_LOG_BYTES, keptBytes: KEPT_LOG_BYTES, mode: 0o600 }),
+    )
   }
 }
 

@@ -59,8 +59,6 @@ export class JobLedger {
   }
 
   #jobOf(text: string): Job {
-    const job = this.#jobs.get(text) ?? { id: this.#jobs.size + 1, isPushed: false, taken: 0 }
-    this.#jobs.set(text, job)
-    return job
+    return this.#jobs.getOrInsertComputed(text, () => ({ id: this.#jobs.size + 1, isPushed: false, taken: 0 }))
   }
 }

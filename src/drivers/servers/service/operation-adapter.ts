@@ -18,8 +18,7 @@ export class OperationAdapter {
   async perform(operation: Operation, perform: Perform): Promise<Outcome> {
     const { f, key, options: { fence, ...options } = {} } = operation
     if (f === 'push' || f === 'take' || f === 'done') {
-      const ledger = this.#queues.get(key) ?? new JobLedger()
-      this.#queues.set(key, ledger)
+      const ledger = this.#queues.getOrInsertComputed(key, () => new JobLedger())
       return ledger[f](operation, perform)
     }
     const list = Number(/\d+$/.exec(key)?.[0])

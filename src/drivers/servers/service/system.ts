@@ -108,9 +108,9 @@ export function createServiceSystem(host: ServerHost): ServerSystem {
 
   /** Waits for the role's nodes, and then runs its `setup`. All callers share one run. */
   function setUp(role: AssignedRole): Promise<void> {
-    const done = roleSetups.get(role) ?? Promise.all(role.ids.map((id) => host.whenReady(id))).then(() => runSetup(role, role.ids))
-    roleSetups.set(role, done)
-    return done
+    return roleSetups.getOrInsertComputed(role, () =>
+      Promise.all(role.ids.map((id) => host.whenReady(id))).then(() => runSetup(role, role.ids)),
+    )
   }
 
   /** Asks the running nodes of a role. */

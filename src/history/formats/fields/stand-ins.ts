@@ -149,11 +149,7 @@ export class StandIns {
   }
 
   #record(name: string, { fields, line }: Entry, invocation: Entry | null, filled: number, absent: number): void {
-    let occurrences = this.#occurrences.get(name)
-    if (occurrences === undefined) {
-      occurrences = { beside: 0, instead: 0, lines: new Map() }
-      this.#occurrences.set(name, occurrences)
-    }
+    const occurrences = this.#occurrences.getOrInsertComputed(name, () => ({ beside: 0, instead: 0, lines: new Map() }))
     occurrences.beside |= filled
     const open = absent & ~occurrences.beside & ~occurrences.instead
     if (open === 0) return

@@ -38,14 +38,13 @@ export async function executeServiceMembership(scope: CommandScope, command: Mem
   return run.turns.runExclusive([MEMBERS], async () => {
     const overdue = new AbortController()
     const cancel = run.clock.after((command.timeoutMs ?? DEFAULT_TIMEOUT_MS) * session.patience, () => overdue.abort())
-    const stop = new LinkedAbortSignal(scope.signal, run.ending, overdue.signal)
+    using stop = new LinkedAbortSignal(scope.signal, run.ending, overdue.signal)
     try {
       const change = { run, node, other, signal: stop.signal }
       if (isJoin) return (await join(change)) ?? joined(scope, node, `${node} joined; undo: leave ${node}`)
       return (await leave(change)) ?? ok(`${node} left, and its data are deleted; undo: join ${node}`)
     } finally {
       cancel()
-      stop.release()
     }
   })
 }

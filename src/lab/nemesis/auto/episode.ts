@@ -104,7 +104,7 @@ export class Episode {
     const lasting = () => Promise.race([done, this.#ending.whenAborted]).then(() => {})
     await Promise.all([done, ...background.map((kind) => this.#strike(kind, victim, seededRandom(`${seed}/${kind}`), lasting))])
     cancel?.()
-    this.#ending.release()
+    this.#ending[Symbol.dispose]()
   }
 
   /** The choice of a zone has its own random numbers, so that it changes no other draw. */

@@ -97,11 +97,14 @@ class RoundReader {
   }
 
   async currentCopies(): Promise<readonly Copy[]> {
-    return (await this.#targets()).map((target) => {
-      const copy = this.#copies.get(target) ?? { target, answers: new Map(), pending: new Set(this.#plan.keysAt(target)), failure: null }
-      this.#copies.set(target, copy)
-      return copy
-    })
+    return (await this.#targets()).map((target) =>
+      this.#copies.getOrInsertComputed(target, () => ({
+        target,
+        answers: new Map(),
+        pending: new Set(this.#plan.keysAt(target)),
+        failure: null,
+      })),
+    )
   }
 
   async readRound(copies: readonly Copy[]): Promise<ReadResult> {

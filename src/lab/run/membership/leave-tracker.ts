@@ -34,8 +34,12 @@ export class LeaveTracker {
 
   /** Waits for a node to leave. The promise `ended` may never resolve. Calling `stop` ends the wait, but does not cancel the leave. */
   watch(node: EndpointId): { readonly ended: Promise<LeaveOutcome>; stop(): void } {
-    const leaver = this.#leavers.get(node) ?? { waiters: new Set(), silentPolls: 0, waitingFor: '', unchangedPolls: 0 }
-    this.#leavers.set(node, leaver)
+    const leaver = this.#leavers.getOrInsertComputed(node, () => ({
+      waiters: new Set(),
+      silentPolls: 0,
+      waitingFor: '',
+      unchangedPolls: 0,
+    }))
     leaver.silentPolls = 0
     this.#stopPolling ??= this.#run.clock.every(POLL_MS, () => this.#poll())
     let end: (end: LeaveOutcome) => void = () => {}

@@ -6,8 +6,8 @@ import { HISTORY_TAIL_FILE, type LoadReach, type TailStart, type UnwrittenWrites
 import type { OperationResult } from '../../../protocol/machine.ts'
 import { attempt } from '../../../util/attempt.ts'
 import { readBounded } from '../../../util/io/bounded-read.ts'
+import { openFile } from '../../../util/io/open-file.ts'
 import { ownerStateOf } from '../../../util/io/process-identity.ts'
-import { withOpenFile } from '../../../util/io/with-open-file.ts'
 import { isNumberedKey, numberedKeys } from '../../../workload/load/operation-generator.ts'
 
 /** How far back to search for the history's last line. Only a line with a very large value is longer than this. */
@@ -82,14 +82,13 @@ function parseTailLine(text: string): TailStart | UnwrittenWrites {
 
 /** Removes an incomplete last line. Returns the remaining length, and the time of the last line. */
 function trimHistory(file: string): { readonly bytes: number; readonly lastNs: number; readonly wasCut: boolean } {
-  return withOpenFile(file, 'r+', (fd) => {
-    const { size } = fstatSync(fd)
-    const end = Buffer.alloc(Math.min(size, 2 * MAX_LAST_LINE_BYTES))
-    readSync(fd, end, 0, end.length, size - end.length)
-    const complete = end.subarray(0, end.lastIndexOf('\n') + 1)
-    const bytes = size - end.length + complete.length
-    ftruncateSync(fd, bytes)
-    const last: HistoryEvent | undefined = attempt(() => JSON.parse(complete.toString().trimEnd().split('\n').at(-1) ?? ''))
-    return { bytes, lastNs: last?.time ?? 0, wasCut: bytes < size }
-  })
+  using history = openFile(file, 'r+')
+  const { size } = fstatSync(history.fd)
+  const end = Buffer.alloc(Math.min(size, 2 * MAX_LAST_LINE_BYTES))
+  readSync(history.fd, end, 0, end.length, size - end.length)
+  const complete = end.subarray(0, end.lastIndexOf('\n') + 1)
+  const bytes = size - end.length + complete.length
+  ftruncateSync(history.fd, bytes)
+  const last: HistoryEvent | undefined = attempt(() => JSON.parse(complete.toString().trimEnd().split('\n').at(-1) ?? ''))
+  return { bytes, lastNs: last?.time ?? 0, wasCut: bytes < size }
 }

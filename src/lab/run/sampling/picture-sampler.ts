@@ -54,9 +54,7 @@ export function withSharedAnswers(cluster: ClusterInspector): ClusterInspector {
     ...cluster,
     inspect(id, query) {
       const key = JSON.stringify([id, query])
-      const answer = answers.get(key) ?? cluster.inspect(id, query)
-      answers.set(key, answer)
-      return answer
+      return answers.getOrInsertComputed(key, () => cluster.inspect(id, query))
     },
   }
 }

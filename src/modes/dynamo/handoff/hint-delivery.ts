@@ -157,8 +157,7 @@ class HintDelivery {
       const destinations = this.#destinationsOf(hint)
       if (destinations === null) failed.add(hint)
       for (const { to, as, hint: sent } of destinations ?? []) {
-        const message = messages.get(`${as} ${to}`) ?? { to, as, hints: [], sent: [] }
-        messages.set(`${as} ${to}`, message)
+        const message = messages.getOrInsertComputed(`${as} ${to}`, () => ({ to, as, hints: [], sent: [] }))
         message.hints.push(hint)
         message.sent.push(sent)
       }

@@ -177,8 +177,7 @@ export class HintStore implements HintStorage, NodeComponent {
   }
 
   #put(hint: Hint): void {
-    const hints = this.#byReplica.get(hint.home) ?? new Map<string, Hint>()
-    this.#byReplica.set(hint.home, hints)
+    const hints = this.#byReplica.getOrInsertComputed(hint.home, () => new Map())
     if (!hints.has(hint.key)) this.#size++
     hints.set(hint.key, hint)
   }

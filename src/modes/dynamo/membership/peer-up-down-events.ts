@@ -30,8 +30,7 @@ export class PeerStatusReporter {
   #flush(): void {
     const lines = new Map<string, PeerChange & { readonly peers: EndpointId[] }>()
     for (const [peer, { type, why }] of this.#changes) {
-      const line = lines.get(`${type} ${why}`) ?? { type, why, peers: [] }
-      lines.set(`${type} ${why}`, line)
+      const line = lines.getOrInsertComputed(`${type} ${why}`, () => ({ type, why, peers: [] }))
       line.peers.push(peer)
     }
     this.#changes.clear()

@@ -39,8 +39,7 @@ const cachedRings = new Map<string, PartitionedRing>()
 
 export function buildRing(history: readonly RingChange[], options: RingOptions, { distinct }: RingBuildOptions): PartitionedRing {
   const cacheKey = JSON.stringify([history, placementKey(options), distinct])
-  const ring = cachedRings.get(cacheKey) ?? computeRing(history, options, distinct)
-  cachedRings.set(cacheKey, ring)
+  const ring = cachedRings.getOrInsertComputed(cacheKey, () => computeRing(history, options, distinct))
   if (cachedRings.size > MAX_CACHED_RINGS) cachedRings.delete(cachedRings.keys().next().value ?? '')
   return ring
 }

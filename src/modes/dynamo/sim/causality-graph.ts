@@ -21,8 +21,7 @@ export class CausalityGraph {
 
   add(write: GraphWrite): void {
     this.#writes.set(write.op, write)
-    const ofKey = this.#byKey.get(write.key) ?? []
-    this.#byKey.set(write.key, ofKey)
+    const ofKey = this.#byKey.getOrInsert(write.key, [])
     ofKey.push(write)
     // Cache the ancestors now, because the cache entries of later writes build on this one.
     this.#ancestors(write.op)

@@ -32,8 +32,7 @@ export class RecoveredState {
         for (const [key, versions] of parseRecentWrites(record.writes)) this.#unlisted.push([key, versions])
         return
       case 'hint': {
-        const ofKey = this.hints.get(record.key) ?? new Map<EndpointId, KeyCopy>()
-        this.hints.set(record.key, ofKey)
+        const ofKey = this.hints.getOrInsertComputed(record.key, () => new Map())
         ofKey.set(record.home, record.copy)
         return
       }

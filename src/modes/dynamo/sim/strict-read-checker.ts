@@ -51,9 +51,7 @@ export class StrictReadChecker {
   recordWrite(client: EndpointId, op: string, { key, options }: ClientRequest): void {
     const quorum = this.#findStrictQuorum(client, 'w', options)
     if (quorum === null) return
-    const writes = this.#writes.get(key) ?? []
-    this.#writes.set(key, writes)
-    writes.push({ op, quorum })
+    this.#writes.getOrInsert(key, []).push({ op, quorum })
   }
 
   /**

@@ -72,8 +72,7 @@ export class SuspicionTracker {
 
   recordRequest(from: EndpointId, to: EndpointId, id: string, key: string | null): void {
     const view = this.#viewOf(from)
-    const ofPeer = view.pending.get(to) ?? new Map<string, PendingRequest>()
-    view.pending.set(to, ofPeer)
+    const ofPeer = view.pending.getOrInsertComputed(to, () => new Map())
     ofPeer.set(id, { atUs: view.nowUs, key })
     if (ofPeer.size === 1) return
     const oldest = ofPeer.entries().next().value
@@ -86,10 +85,6 @@ export class SuspicionTracker {
   }
 
   #viewOf(node: EndpointId): NodeSuspicions {
-    const known = this.#views.get(node)
-    if (known !== undefined) return known
-    const view = new NodeSuspicions()
-    this.#views.set(node, view)
-    return view
+    return this.#views.getOrInsertComputed(node, () => new NodeSuspicions())
   }
 }

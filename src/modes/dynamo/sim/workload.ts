@@ -69,8 +69,7 @@ export class DynamoWorkload {
   /** Remembers the causal context in a result, so that any client can later write with it as a deliberately stale context. */
   recordContext(key: string, { context }: OperationResult): void {
     if (context === undefined) return
-    const contexts = this.#contexts.get(key) ?? []
-    this.#contexts.set(key, contexts)
+    const contexts = this.#contexts.getOrInsert(key, [])
     contexts.push(context)
     this.#returned.add(`${key} ${context}`)
     if (contexts.length > MAX_CONTEXTS) contexts.shift()

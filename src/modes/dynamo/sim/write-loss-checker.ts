@@ -117,8 +117,7 @@ export class WriteLossChecker {
 
   #lose(node: EndpointId, had: readonly (readonly [key: string, op: string])[]): void {
     this.#runningTime.mark(node)
-    const lostWrites = this.#lostWithDisk.get(node) ?? new Set()
-    this.#lostWithDisk.set(node, lostWrites)
+    const lostWrites = this.#lostWithDisk.getOrInsertComputed(node, () => new Set())
     for (const [, op] of had) lostWrites.add(op)
     this.#disks.excuseIfOnNoDisk(had)
   }
@@ -157,9 +156,8 @@ export class WriteLossChecker {
     const coverage = this.#graph.coverage(ops, old)
     if (this.#graph.get(old)?.outcome === 'fail' || coverage === 'covered') return
     if (coverage === 'unknown' || this.#graph.get(old) === undefined) {
-      const waiting = this.#suspicions.get(key) ?? []
+      const waiting = this.#suspicions.getOrInsert(key, [])
       waiting.push(suspicion)
-      this.#suspicions.set(key, waiting)
       return
     }
     throw new Violation(

@@ -187,16 +187,20 @@ export class IncomingPartitions {
     this.#witnesses.poll([...allSources].filter((node) => this.#isReachable(node)))
     for (const partition of partitions) {
       const name = ring.nameOf(partition)
-      const state = this.#fetches.get(name) ?? { sourceIndex: 0, sinceUs: this.#ctx.nowUs, advanced: new Set(), rechecked: new Set() }
-      this.#fetches.set(name, state)
+      const state = this.#fetches.getOrInsertComputed(name, () => ({
+        sourceIndex: 0,
+        sinceUs: this.#ctx.nowUs,
+        advanced: new Set(),
+        rechecked: new Set(),
+      }))
       this.#giveUpLostSources(name, state)
       this.#recheckSources(name, partition, state)
-      for (const peer of this.#awaitedSources(name)) appendTo(awaited, peer, name)
+      for (const peer of this.#awaitedSources(name)) awaited.getOrInsert(peer, []).push(name)
       const sources = this.#nextSources(name, state)
       const ready: EndpointId[] = []
       for (const source of sources) {
         if (this.#rootCheck.hasChecked(source, name)) ready.push(source)
-        else appendTo(unasked, source, name)
+        else unasked.getOrInsert(source, []).push(name)
       }
       const peer = ready.length === 0 || this.#sessions.isFull ? undefined : ready[state.sourceIndex % ready.length]
       if (peer !== undefined) this.#fetchFrom(peer, name, state)
@@ -333,10 +337,4 @@ export class IncomingPartitions {
       this.#ctx.membership.persist()
     })
   }
-}
-
-function appendTo(namesByPeer: Map<EndpointId, string[]>, peer: EndpointId, name: string): void {
-  const names = namesByPeer.get(peer)
-  if (names === undefined) namesByPeer.set(peer, [name])
-  else names.push(name)
 }

@@ -247,11 +247,8 @@ function isDiverging(
 ): boolean {
   const sees = (a: Coordinator, b: Coordinator): boolean => links.get(a.id)?.has(b.id) === true && a.map.ring.members.includes(b.id)
   const writable = new Map<Coordinator, ReadonlySet<string>>()
-  const writes = (coordinator: Coordinator): ReadonlySet<string> => {
-    const entry = writable.get(coordinator) ?? writableBy(coordinator, options)
-    writable.set(coordinator, entry)
-    return entry
-  }
+  const writes = (coordinator: Coordinator): ReadonlySet<string> =>
+    writable.getOrInsertComputed(coordinator, () => writableBy(coordinator, options))
   return coordinators.some((a, i) =>
     coordinators.slice(i + 1).some((b) => !(sees(a, b) && sees(b, a)) && [...writes(a)].some((name) => writes(b).has(name))),
   )

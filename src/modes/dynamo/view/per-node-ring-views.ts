@@ -37,9 +37,7 @@ const viewOfRing = new WeakMap<PartitionedRing, RingView>()
 
 export function cachedRingViewOf(history: string, settings: Settings): RingView {
   const ring = cachedRingOf(history, settings)
-  const view = viewOfRing.get(ring) ?? groupPartitions(ring)
-  viewOfRing.set(ring, view)
-  return view
+  return viewOfRing.getOrInsertComputed(ring, () => groupPartitions(ring))
 }
 
 function groupPartitions(ring: PartitionedRing): RingView {

@@ -76,25 +76,17 @@ export class HostTaskHandler {
 
   /** Reads a chunk of map output. Returns null bytes if the file was lost in a restart or a disk wipe. */
   async #readPartition({ attempt, piece, at }: HostTaskArgs['read']): Promise<PartitionChunk> {
-    const file = await open(mapOutputFile(this.#folders, attempt, piece)).catch(() => null)
+    await using file = await open(mapOutputFile(this.#folders, attempt, piece)).catch(() => null)
     if (file === null) return { bytes: null, size: 0 }
-    try {
-      const { size } = await file.stat()
-      const bytes = new Uint8Array(Math.max(0, Math.min(CHUNK_BYTES, size - at)))
-      const { bytesRead } = await file.read(bytes, 0, bytes.length, at)
-      return { bytes: bytes.subarray(0, bytesRead), size }
-    } finally {
-      await file.close()
-    }
+    const { size } = await file.stat()
+    const bytes = new Uint8Array(Math.max(0, Math.min(CHUNK_BYTES, size - at)))
+    const { bytesRead } = await file.read(bytes, 0, bytes.length, at)
+    return { bytes: bytes.subarray(0, bytesRead), size }
   }
 
   async #storeChunk({ reduce, map, at, bytes }: HostTaskArgs['take']): Promise<void> {
     mkdirSync(this.#folders.own, { recursive: true })
-    const file = await open(fetchedPartitionFile(this.#folders, reduce, map), at === 0 ? 'w' : 'r+')
-    try {
-      await file.write(bytes, 0, bytes.length, at)
-    } finally {
-      await file.close()
-    }
+    await using file = await open(fetchedPartitionFile(this.#folders, reduce, map), at === 0 ? 'w' : 'r+')
+    await file.write(bytes, 0, bytes.length, at)
   }
 }

@@ -36,9 +36,7 @@ function createGenerator(options: WorkloadOptions, random: Random, firstKey: num
   let nextKey = firstKey
   const groupOf = (worker: number): WorkerGroup => {
     const index = Math.floor(worker / fullSize)
-    const group = groups.get(index) ?? { size: Math.min(fullSize, concurrency - index * fullSize), key: nextKey++, infos: 0 }
-    groups.set(index, group)
-    return group
+    return groups.getOrInsertComputed(index, () => ({ size: Math.min(fullSize, concurrency - index * fullSize), key: nextKey++, infos: 0 }))
   }
   const value = (): number => random.between(0, MAX_VALUE)
   return {

@@ -161,8 +161,7 @@ export class PrimaryInvariantChecker implements InvariantChecker {
     this.#newestKnownEpoch = Math.max(this.#newestKnownEpoch, epoch)
     if (role === 'primary') this.#primaries.set(epoch, node)
     const text = `${map.primary ?? 'nobody'} with ${map.backups.join(' ') || 'no backup'}`
-    const first = this.#maps.get(epoch) ?? text
-    this.#maps.set(epoch, first)
+    const first = this.#maps.getOrInsert(epoch, text)
     if (first !== text)
       throw new Violation('one primary an epoch', `epoch ${epoch} has two different assignments of server roles: ${first}, and ${text}`)
   }
@@ -272,8 +271,7 @@ export class PrimaryInvariantChecker implements InvariantChecker {
   /** Checks that logs that end at the same epoch and index are identical, and that the stores built from them are identical too. */
   #checkLogMatching(node: EndpointId, { last, lastEpoch, digest, sessionDigest }: BriefPrimaryStatus): void {
     const name = `${lastEpoch} ${last}`
-    const first = this.#firstWithLog.get(name) ?? { node, digest, sessionDigest }
-    this.#firstWithLog.set(name, first)
+    const first = this.#firstWithLog.getOrInsertComputed(name, () => ({ node, digest, sessionDigest }))
     if (first.digest !== digest)
       throw new Violation(
         'one log an epoch',

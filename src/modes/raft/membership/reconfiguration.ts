@@ -89,8 +89,7 @@ function nextPromotion(raft: RaftState): Membership | null {
   for (const id of promotable) {
     const peer = leadership.progress.get(id)
     if (peer === undefined || peer.lost) continue
-    const catchUp = leadership.catchUps.get(id) ?? new LearnerCatchUp(log.last, nowUs)
-    leadership.catchUps.set(id, catchUp)
+    const catchUp = leadership.catchUps.getOrInsertComputed(id, () => new LearnerCatchUp(log.last, nowUs))
     if (!catchUp.advance(peer, log.last, nowUs, options.electionMinUs)) continue
     reached(situations.learnerPromoted)
     return withPromoted(membership, id)

@@ -63,9 +63,7 @@ function formatPosition(position: number): string {
 const initialShardCache = new Map<Placement, readonly Shard[]>()
 
 export function initialShards(placement: Placement): readonly Shard[] {
-  const shards = initialShardCache.get(placement) ?? createInitialShards(placement)
-  initialShardCache.set(placement, shards)
-  return shards
+  return initialShardCache.getOrInsertComputed(placement, () => createInitialShards(placement))
 }
 
 function createInitialShards(placement: Placement): readonly Shard[] {

@@ -5,7 +5,7 @@ import { crc32 } from 'node:zlib'
 import { assert } from '../../../protocol/assert.ts'
 import type { Stream } from '../../../protocol/machine.ts'
 import { syncFolderBlocking } from '../../../util/io/fsync-folder.ts'
-import { withOpenFile } from '../../../util/io/with-open-file.ts'
+import { openFile } from '../../../util/io/open-file.ts'
 import type { DiskWrite, StoredStream } from '../../node/host-interface.ts'
 import { decodeSyncMark } from '../../node/wal/format.ts'
 import { SEGMENT_BYTES } from '../../node/wal/segment-index.ts'
@@ -68,7 +68,10 @@ export class StreamFile {
   read(): StoredStream {
     const mark = readAll(this.#markFd)
     this.#markedLength = decodeSyncMark(mark, crc32) ?? 0
-    const segments = this.#segments.map(({ path, offset }) => ({ offset, bytes: withOpenFile(path, 'r', readAll) }))
+    const segments = this.#segments.map(({ path, offset }) => {
+      using file = openFile(path, 'r')
+      return { offset, bytes: readAll(file.fd) }
+    })
     return { segments, mark: mark.length === 0 ? null : mark }
   }
 
@@ -78,7 +81,10 @@ export class StreamFile {
     this.#length = keep
     this.#fileEnd = keep
     const unsynced = this.#segments.filter(({ offset, size }) => size > 0 && offset + size > this.#markedLength)
-    for (const { path } of unsynced) withOpenFile(path, 'r+', fdatasyncSync)
+    for (const { path } of unsynced) {
+      using file = openFile(path, 'r+')
+      fdatasyncSync(file.fd)
+    }
     // Without an fsync of the folder, a power cut could lose new files or bring back deleted ones.
     if (unsynced.length > 0 || this.startOffset > 0) syncFolderBlocking(this.#dataDir)
     this.writeMark(mark)

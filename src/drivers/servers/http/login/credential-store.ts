@@ -98,9 +98,7 @@ export class CredentialStore {
 
   #entryOf(copy: EndpointId): Entry {
     const unused = { credentials: this.#first, hasRestarted: false, pauseMs: FIRST_PAUSE_MS, nextLoginMs: 0, problem: null }
-    const entry = this.#entries.get(copy) ?? unused
-    this.#entries.set(copy, entry)
-    return entry
+    return this.#entries.getOrInsert(copy, unused)
   }
 }
 

@@ -37,10 +37,15 @@ export function valueOfText(selector: Selector, text: string): string | undefine
     const match = new RegExp(selector.pattern, 'm').exec(text)
     return [match?.[1] ?? match?.[0]].find(isUsable)
   }
-  // A number beyond 2^53, such as a Snowflake id, would lose digits in JSON.parse.
-  const exact = text.replace(/"(?:[^"\\]|\\.)*"|(?<![\d.eE+-])(-?\d{16,})(?![\d.eE])/g, (token, digits) => (digits ? `"${digits}"` : token))
-  const scalars = select(parseJson(exact), selector).filter((value) => typeof value === 'string' || typeof value === 'number')
+  const scalars = select(parseJson(text, keepLongInteger), selector).filter(
+    (value) => typeof value === 'string' || typeof value === 'number',
+  )
   return scalars.map(String).find(isUsable)
+}
+
+/** An integer beyond 2^53, such as a Snowflake id, would lose digits as a number. */
+function keepLongInteger(_key: string, value: unknown, { source = '' }: { readonly source?: string } = {}): unknown {
+  return /^-?\d{16,}$/.test(source) ? source : value
 }
 
 /** A control character could not be sent in a header or a variable. */

@@ -102,8 +102,7 @@ export class InMemoryExecutor implements TaskExecutor {
   }
 
   storeChunk(reduce: number, map: number, at: number, bytes: Uint8Array, onStored: (failure: null) => void): void {
-    const partitions = this.#fetchedPartitions.get(reduce) ?? []
-    this.#fetchedPartitions.set(reduce, partitions)
+    const partitions = this.#fetchedPartitions.getOrInsert(reduce, [])
     const before = partitions[map]?.subarray(0, at) ?? new Uint8Array(0)
     const all = new Uint8Array(before.length + bytes.length)
     all.set(before)

@@ -3,9 +3,9 @@ import { accessSync, constants, fstatSync, readSync } from 'node:fs'
 import { basename, dirname } from 'node:path'
 import { HEAD_BYTES, isGzip } from '../../../../util/io/byte-streams.ts'
 import { systemReasonOf } from '../../../../util/io/environment-errors.ts'
+import { openFile } from '../../../../util/io/open-file.ts'
 import { encodingOf } from '../../../../util/io/text-decoding.ts'
 import { withPathInErrors } from '../../../../util/io/user-script-files.ts'
-import { withOpenFile } from '../../../../util/io/with-open-file.ts'
 import { type JobConfig, MAX_MAPS } from '../../mapreduce/messages.ts'
 import { readFileLines, writeLinesAtomically } from '../intermediate-file-io.ts'
 import { type JobFolders, planFile } from '../intermediate-file-paths.ts'
@@ -56,11 +56,10 @@ function checkOutput(out: string | null): void {
 
 /** Returns an input range that covers the whole file. */
 function wholeRange(path: string): InputRange {
-  return withOpenFile(path, 'r', (file) => {
-    const buffer = Buffer.allocUnsafe(HEAD_BYTES)
-    const head = buffer.subarray(0, readSync(file, buffer))
-    return [path, 0, fstatSync(file).size, isGzip(head) ? 'gzip' : encodingOf(head)]
-  })
+  using file = openFile(path, 'r')
+  const buffer = Buffer.allocUnsafe(HEAD_BYTES)
+  const head = buffer.subarray(0, readSync(file.fd, buffer))
+  return [path, 0, fstatSync(file.fd).size, isGzip(head) ? 'gzip' : encodingOf(head)]
 }
 
 function groupIntoSplits(inputs: readonly InputRange[], taskBytes: number): InputRange[][] {

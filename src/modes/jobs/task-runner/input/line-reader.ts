@@ -1,6 +1,8 @@
 /** Reads the lines of a job's input files. LF, CRLF and CR each end a line, as in Hadoop. */
-import { closeSync, createReadStream, openSync, readSync } from 'node:fs'
+
+import { createReadStream, readSync } from 'node:fs'
 import { unpacked } from '../../../../util/io/byte-streams.ts'
+import { openFile } from '../../../../util/io/open-file.ts'
 import { decodeStream, type Encoding, TextDecodingError } from '../../../../util/io/text-decoding.ts'
 import { displayPath, toReadError } from '../../../../util/io/user-script-files.ts'
 
@@ -20,22 +22,18 @@ export function nextLineStart(path: string, at: number, size: number, encoding: 
   const width = encoding === 'utf-8' ? 1 : 2
   const buffer = Buffer.allocUnsafe(SCAN_BYTES)
   const unitAt = (i: number): number => (encoding === 'utf-16be' ? buffer.readUInt16BE(i) : buffer.readUIntLE(i, width))
-  const file = openSync(path, 'r')
-  try {
-    let previous = 0
-    for (let start = at + (at % width) - width; start < size; start += SCAN_BYTES) {
-      if (start - at > MAX_LINE_BYTES) throw new TextDecodingError('encoding', 0, `has ${TOO_LONG}`)
-      const count = readSync(file, buffer, 0, Math.min(SCAN_BYTES, size - start), start)
-      for (let i = 0; i + width <= count; i += width) {
-        const unit = unitAt(i)
-        if (previous === LF || (previous === CR && unit !== LF)) return start + i
-        previous = unit
-      }
+  using file = openFile(path, 'r')
+  let previous = 0
+  for (let start = at + (at % width) - width; start < size; start += SCAN_BYTES) {
+    if (start - at > MAX_LINE_BYTES) throw new TextDecodingError('encoding', 0, `has ${TOO_LONG}`)
+    const count = readSync(file.fd, buffer, 0, Math.min(SCAN_BYTES, size - start), start)
+    for (let i = 0; i + width <= count; i += width) {
+      const unit = unitAt(i)
+      if (previous === LF || (previous === CR && unit !== LF)) return start + i
+      previous = unit
     }
-    return size
-  } finally {
-    closeSync(file)
   }
+  return size
 }
 
 export async function* readRangeLines(range: InputRange): AsyncGenerator<readonly string[]> {

@@ -113,9 +113,7 @@ export class CommitLedger {
   }
 
   #recordOf(id: string): CommitRecord {
-    const record = this.#records.get(id) ?? { votes: new Map(), first: null, storedKeys: new Set(), isReportedFailed: false }
-    this.#records.set(id, record)
-    return record
+    return this.#records.getOrInsertComputed(id, () => ({ votes: new Map(), first: null, storedKeys: new Set(), isReportedFailed: false }))
   }
 }
 

@@ -109,8 +109,7 @@ export class TransactionInvariants {
   }
 
   onClientStep({ node, input, output }: NodeStep): void {
-    const client = this.#clients.get(node) ?? { pending: null, attempts: new Set() }
-    this.#clients.set(node, client)
+    const client = this.#clients.getOrInsertComputed(node, () => ({ pending: null, attempts: new Set() }))
     for (const item of input.inputs) {
       if (item.kind === 'message') this.#onReply(node, client, item.message as TransactionReply)
       else if (item.kind === 'control' && item.control.type === 'invoke') this.#onInvoke(node, client, item.control.operation)

@@ -96,8 +96,6 @@ export class VersionHistory {
   }
 
   #versionsOf(key: string): Version[] {
-    const versions = this.#versions.get(key) ?? [ABSENT]
-    this.#versions.set(key, versions)
-    return versions
+    return this.#versions.getOrInsert(key, [ABSENT])
   }
 }

@@ -62,11 +62,8 @@ export function* abortCommit(context: ClientContext, held: HeldCommit): Steps<Re
 /** Divides the locks and writes among their groups. Returns null if there are none, so that there is nothing to commit. */
 function* planCommit(context: ClientContext, transaction: Transaction, stop: CommitStop | undefined): Steps<Commit | null> {
   const shares = new Map<string, { readonly locked: string[]; readonly writes: BufferedWrite[] }>()
-  const shareOf = (group: string | null): { readonly locked: string[]; readonly writes: BufferedWrite[] } => {
-    const share = shares.get(group ?? '') ?? { locked: [], writes: [] }
-    shares.set(group ?? '', share)
-    return share
-  }
+  const shareOf = (group: string | null): { readonly locked: string[]; readonly writes: BufferedWrite[] } =>
+    shares.getOrInsertComputed(group ?? '', () => ({ locked: [], writes: [] }))
   const { locks, isolation, ref } = transaction
   for (const [key, { group }] of locks) shareOf(group).locked.push(key)
   for (const write of transaction.buffer.writes)

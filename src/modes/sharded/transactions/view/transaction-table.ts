@@ -60,11 +60,8 @@ export function tableNotes({ reports, silent }: ClusterReports): readonly ViewLi
 
 function mergeReports({ reports }: ClusterReports): readonly Transaction[] {
   const byId = new Map<string, Transaction>()
-  const transaction = (id: string): Transaction => {
-    const found = byId.get(id) ?? { id, beganUs: null, locks: [], preparedIn: [], plan: null, commit: null, waits: [] }
-    byId.set(id, found)
-    return found
-  }
+  const transaction = (id: string): Transaction =>
+    byId.getOrInsertComputed(id, () => ({ id, beganUs: null, locks: [], preparedIn: [], plan: null, commit: null, waits: [] }))
   for (const { site, holders, waiters, commits } of reports) {
     for (const { id, age, shared, exclusive, prepared } of holders) {
       const holder = transaction(id)
