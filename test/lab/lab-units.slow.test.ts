@@ -76,10 +76,10 @@ test("the checks' own reads are not counted as client operations", () => {
   expect(latenciesNs(after, 0)).toEqual(latenciesNs(before, 0))
 })
 
-test('a linked signal aborts with any parent, including an already aborted one, but not after release', () => {
+test('a linked signal aborts with any parent, including an already aborted one, but not after its disposal', () => {
   const [a, b] = [new AbortController(), new AbortController()]
   const [pulled, released] = [new LinkedAbortSignal(a.signal, b.signal, undefined), new LinkedAbortSignal(a.signal)]
-  released.release()
+  released[Symbol.dispose]()
   b.abort()
   a.abort()
   expect([pulled.signal.aborted, released.signal.aborted, new LinkedAbortSignal(a.signal).signal.aborted]).toEqual([true, false, true])

@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { compileFunction } from 'node:vm'
+import { gzipSync } from 'node:zlib'
 import { parse } from 'acorn'
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
@@ -102,7 +103,7 @@ describe('a top-level error reports its line', () => {
   it('an error without a line reports the file', async () => {
     await expect(loadMode('./a', folderWith({ 'a.ts': '' }))).rejects.toThrow(/no protocol file .* Did you mean .*a\.ts/)
     await expect(load({ 'a.ts': '' })).rejects.toThrow(/a\.ts: .*export default p\.define/)
-    await expect(load({ 'a.ts': Buffer.from([0x1f, 0x8b, 8, 0]) })).rejects.toThrow('a.ts: is compressed')
+    await expect(load({ 'a.ts': gzipSync('export default 1') })).rejects.toThrow(/a\.ts:1: .*an archive/)
     await expect(load({ 'a.ts': "import './b.json'", 'b.json': '{' })).rejects.toThrow('b.json is not valid JSON')
   })
 })
