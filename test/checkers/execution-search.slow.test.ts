@@ -17,7 +17,7 @@ function verdictOf(writes, value) {
 
 const writesOf = (f, count, end = '') => Array.from({ length: count }, (_, i) => [f, `${i + 1}${end}`])
 
-test('adds and appends of digits have too many orders', { timeout: 120_000 }, () => {
+test('adds and appends of digits have too many orders', { tags: 'deep', timeout: 120_000 }, () => {
   expect(verdictOf([...writesOf('add', 15), ...writesOf('append', 15)], '7')).toBe('unknown')
 })
 

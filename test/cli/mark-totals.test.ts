@@ -40,7 +40,12 @@ async function marked(...flags: readonly string[]) {
   const [marks, totals] = [join(folder, 'marks.csv'), join(folder, 'totals.csv')]
   const env = { XDG_STATE_HOME: join(folder, 'state') }
   const args = ['mark', 'a.md', '--key', 'k', '--csv', marks, '--totals', totals, ...flags]
-  const mark = (points: Points): Promise<number> => main(args, testContext({ markLabs: markerOf(points) }, { env }).context)
+  async function mark(points: Points): Promise<number> {
+    const test = testContext({ markLabs: markerOf(points) }, { env })
+    const code = await main(args, test.context)
+    if (code === 2) expect(test.stderr).toContain('totals.csv is not replaced')
+    return code
+  }
   const edit = (file: string, change: Change): void => writeFileSync(file, change(readFileSync(file, 'utf8')))
   expect(await mark(FIRST)).toBe(0)
   return {

@@ -109,7 +109,7 @@ it('totals replace earlier totals and no other file, and are not written after c
   expect([(await cli(argv)).code, (await cli([...argv, '--excel'])).code, (await cli(argv)).code]).toEqual([0, 0, 0])
   expect(csvParse(readFileSync(file, 'utf8')).map(({ total }) => total)).toEqual(['2', '3'])
   writeFileSync(file, readFileSync(file, 'utf8').replace('note', 'note,grade'))
-  expect(await cli(argv)).toMatchObject({ code: 2, asked: [] })
+  expect(await cli(argv)).toMatchObject({ code: 2, asked: [], stderr: expect.stringContaining('would overwrite') })
 })
 
 it("mark exits with the marker's code, and prints the marks to stdout if the file cannot be written", async () => {

@@ -58,7 +58,7 @@ test('the same calls and timing give the same run, with or without real pauses, 
   expect(other?.simulation.hash).not.toBe(quick?.simulation.hash)
 })
 
-test('transactions that conflict are retried in the same way', async () => {
+test('transactions that conflict are retried in the same way', { tags: 'deep' }, async () => {
   const [first, second] = await runProgram<{ readonly attempts: number }>(`
     for (let round = 0; round < 2; round++) {
       const lab = await openLab({ simulated: true, mode: 'sharded' })
@@ -114,7 +114,7 @@ test('a lab that needs a part of Node that is not imitated rejects its calls, an
   expect(codes).toEqual(['environment', 'environment'])
 })
 
-test('a violation that the lab has proved fails close, unless the program has asked for it', async () => {
+test('a violation that the lab has proved fails close, unless the program has asked for it', { tags: 'deep' }, async () => {
   const [outcomes] = await runProgram(`
     const lose = ['put a 1', 'powercut all lose-all']
     const lost = [...lose, 'recover']

@@ -3,6 +3,7 @@ import { mkdtempSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { expect } from 'vitest'
 import { start } from '../start.ts'
 
 export const ROOT = fileURLToPath(new URL('../..', import.meta.url))
@@ -35,6 +36,11 @@ export function runBuilt(args: readonly string[], input = '', dir = freshFolder(
     child.on('close', (code) => resolve({ code, out, err, dir }))
     child.stdin.end(input)
   })
+}
+
+/** Matches the result of a refused command. A removed flag also gives exit code 2, so the message must name the cause. */
+export function refusal(cause: string) {
+  return { code: 2, err: expect.stringContaining(cause) }
 }
 
 /** Returns the answer lines of the output, without event lines and blank lines. */

@@ -65,10 +65,22 @@ async function mistakesIn(markdown: string) {
   return mistakes
 }
 
-test.each(PAGES)('the examples of %s give the output that it shows', { timeout: TEST_MS }, async (page) => {
-  if (/^```yaml file=/m.test(textOf(page))) skipUnlessLinux('a service has a loopback address for each node')
-  expect(await mistakesIn(textOf(page))).toEqual([])
-})
+/** The examples of these pages search for bugs, or run long labs. */
+const LONG_PAGES = [
+  ...['chaos', 'ci', 'faults', 'protocol', 'protocol-rules', 'protocol-screen', 'simulator', 'zones'].map((name) => `guides/${name}.md`),
+  'modes/dynamo.md',
+  'teaching/authoring.md',
+  'teaching/marking.md',
+]
+
+for (const page of PAGES)
+  test(`the examples of ${page} give the output that it shows`, {
+    timeout: TEST_MS,
+    tags: LONG_PAGES.includes(page) ? ['deep'] : [],
+  }, async () => {
+    if (/^```yaml file=/m.test(textOf(page))) skipUnlessLinux('a service has a loopback address for each node')
+    expect(await mistakesIn(textOf(page))).toEqual([])
+  })
 
 test('finds a line that is wrong or out of order, and a command that fails', async () => {
   const session = '$ splitbrain --simulated\n> put a 1\n> get a\n'

@@ -42,7 +42,7 @@ test.each([
   expectViolation(false)
 })
 
-test('the first leader that steps down names the preset that shows two leaders, and so does the help', async () => {
+test('the first leader that steps down names the preset that shows two leaders, and so does the help', { tags: 'deep' }, async () => {
   const cutOff = ['expect healthy', 'isolate leader', 'wait 2s', 'heal']
   const out = await typed([...cutOff, ...cutOff])
   expect(out.match(/stepped down/g)).toHaveLength(2)
@@ -67,7 +67,7 @@ test('the table of answers in the reference is a lab that passes', async () => {
   expect(code, out).toBe(0)
 })
 
-test('"ring KEY" explains a name in a clock that is no node', async () => {
+test('"ring KEY" explains a name in a clock that is no node', { tags: 'deep' }, async () => {
   const start = ['reset mode=dynamo nodes=3', 'put cart eggs via=n1', 'ring cart']
   expect(await typed(start)).not.toMatch(/^# n1\.2 is n1/m)
   expect(await typed([...start, 'restart n1', 'expect healthy', 'put cart milk via=n1', 'ring cart'])).toMatch(/^# n1\.2 is n1/m)

@@ -33,7 +33,7 @@ test('thin seeds come with their reason', async () => {
   expect(ran).toMatchObject({ code: 4, out: expect.stringMatching(/no read succeeded\nsee one: .* --seeds 1 --trace/) })
 })
 
-test('the printed commands repeat a run whose settings have the names of flags', async () => {
+test('the printed commands repeat a run whose settings have the names of flags', { tags: 'deep' }, async () => {
   const bug = "if (me.settings.for === 2 && me.settings.ascii === 3) throw new Error('both are set')"
   const folder = folderWithRegister('settings: { for: 1, ascii: 1 }', bug)
   const { out } = await run(`${SIM} --seeds 1..2 --for 2 --ascii 3`, folder)

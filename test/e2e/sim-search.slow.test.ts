@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { freshFolder, runBuilt } from './built-cli-runner.ts'
+import { freshFolder, refusal, runBuilt } from './built-cli-runner.ts'
 
 describe('sim --for', () => {
   /** Wrong only if two nodes lose their disks one after the other, which no seed of three nodes does. */
@@ -36,7 +36,7 @@ export default p.define({
     expect((await cli('run twice.schedule')).code).toBe(1)
   })
 
-  test('says what it searched, and join adds up the shards', async () => {
+  test('says what it searched, and join adds up the shards', { tags: 'deep' }, async () => {
     for (const part of [1, 2]) {
       const { code, out } = await cli(`sim --mode ./never.js --for 100ms --jobs 1 --shard ${part}/2 --json ${part}.json`)
       expect([code, out]).toEqual([0, expect.stringContaining('not a proof')])
@@ -58,7 +58,7 @@ export default p.define({
     expect([code, JSON.parse(out).search]).toEqual([0, expect.objectContaining({ runs: 0, seeds: 1 })])
   })
 
-  test('has no verdict if no operation of a guided run succeeds, and join agrees', async () => {
+  test('has no verdict if no operation of a guided run succeeds, and join agrees', { tags: 'deep' }, async () => {
     // Only the new client of the recovery phase is served, which is enough for a seed.
     const shy = "const node = p.role({}, { request: (me, op) => (op.client === 'c90' ? me.ok(op) : me.fail(op, 'no')) })"
     const rest = "export default p.define({ roles: { n: node }, operations: ['ask'] })"
@@ -79,7 +79,13 @@ export default p.define({ roles: { n: node }, operations: ['ask'], workload })`
     expect(await cli('join rare.json')).toMatchObject(unknown)
   })
 
-  test.each(['--for 1s --trace', '--for 1s --all-bugs', '--for 1s --seeds 1..5', '--for soon'])('refuses %s', async (flags) => {
-    expect((await cli(`sim ${flags}`)).code).toBe(2)
+  test.each([
+    ['--for 1s --trace', 'with --trace'],
+    ['--for 1s --all-bugs', 'with --all-bugs'],
+    ['--for 1s --seeds 1..5', 'a single seed'],
+    ['--for soon', 'a duration'],
+  ])('refuses %s', async (flags, cause) => {
+    const { code, out, err } = await cli(`sim ${flags}`)
+    expect({ code, err: out + err }).toEqual(refusal(cause))
   })
 })

@@ -147,7 +147,7 @@ describe('recovers', () => {
     expect(scope.notServed?.map(({ f }) => f)).toEqual(['lock'])
   })
 
-  test('passes a lock that nobody releases only with mayWait, and names that option', async () => {
+  test('passes a lock that nobody releases only with mayWait, and names that option', { tags: 'deep' }, async () => {
     const definition = lock(Number.POSITIVE_INFINITY, { lock: {} })
     expect((await seeds(definition, 0)).results[0]?.violation?.why).toContain('recovers.mayWait')
     const allowed = { ...definition, recovers: { mustAnswer: true, mayWait: ['lock'] } }

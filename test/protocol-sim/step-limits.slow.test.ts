@@ -1,6 +1,7 @@
 import { protocol } from 'splitbrain/protocol'
 import { expect, test } from 'vitest'
 import { simulate } from '../../src/sim/simulate.ts'
+import { deepOnly } from '../depth.ts'
 import { simulated } from './protocols.ts'
 
 const p = protocol<{ type: 'ball'; left: number }>()
@@ -9,8 +10,7 @@ const NO_FAULTS = { crash: false, pause: false, partition: false, loss: false, d
 test.each([
   ['itself', 1, 0, 'invalid'],
   ['itself', 1, 1, 'unknown'],
-  ['its peer', 2, 0, 'invalid'],
-  ['its peer', 2, 1, 'unknown'],
+  ...deepOnly(['its peer', 2, 0, 'invalid'], ['its peer', 2, 1, 'unknown']),
 ])('a node that sends to %s (%i nodes), counting down by %i, is %s at the limit on steps', async (_, nodes, by, verdict) => {
   const node = p.role(
     {},

@@ -1,15 +1,22 @@
-/** Holds Raft and Dynamo to `fault-table.ts`. A plain `npm test` runs three of the rows. */
+/** Holds Raft and Dynamo to `fault-table.ts`. A plain `npm test` runs three of the rows, and CI a fifth, with the short timeout. */
+
 import { describe, expect, test } from 'vitest'
+import { deepOnly, sampled } from '../../depth.ts'
 import { quickOr, SLOW } from '../../quick-tier.ts'
 import { simulatedTable } from '../simulated-table.ts'
-import { availabilityLab } from './availability-lab.ts'
+import { availabilityLab, timeoutsOf } from './availability-lab.ts'
 import { describeAvailability } from './availability-tests.ts'
-import { CORE_DESIGNS, DYNAMO_NODE, RAFT_LEADER } from './fault-table.ts'
+import { CORE_DESIGNS, DYNAMO_NODE, hiddenFaults, RAFT_LEADER } from './fault-table.ts'
 
 if (quickOr(true, false)) {
   describeAvailability(DYNAMO_NODE, ['crash', 'cut outwards'], ['100ms'])
   describeAvailability(RAFT_LEADER, ['crash'], ['100ms'])
-} else for (const design of CORE_DESIGNS) describeAvailability(design)
+} else
+  for (const design of CORE_DESIGNS) {
+    const [shortTimeout, longTimeout] = timeoutsOf(design)
+    describeAvailability(design, sampled(5, hiddenFaults(design)), [shortTimeout])
+    describeAvailability(design, deepOnly(...hiddenFaults(design)), [longTimeout])
+  }
 
 describe('the lab of a row fails', { ...SLOW, timeout: 120_000 }, () => {
   const add = simulatedTable()

@@ -31,8 +31,8 @@ function traceInPage(file: string, idleTicks: readonly number[]) {
   })
 }
 
-for (const [mode, tags] of Object.entries({ raft: ['deep'], dynamo: [] }))
-  it(`in ${mode} mode, hints and idle ticks change no event by a microsecond`, { tags }, async () => {
+for (const mode of ['raft', 'dynamo'])
+  it(`in ${mode} mode, hints and idle ticks change no event by a microsecond`, { tags: 'deep' }, async () => {
     const file = join(freshFolder(), 'level.md')
     const rules = ['goal: none', 'best: 1', 'hint: one', ...MOVES.map((move) => `move: ${move}`)].join('\n')
     const blocks = [`challenge\n${rules}`, 'todo attack', 'check attack\n> expect faults > 9']

@@ -37,7 +37,21 @@ async function attack(page: Page): Promise<void> {
 }
 
 describeInChromium('a challenge in the page', (visit) => {
-  it('is won, repaired and handed in by clicks', { timeout: TEST_MS }, async () =>
+  it('is won by three moves', { timeout: TEST_MS }, async () =>
+    visit(
+      await writePage([NAME]),
+      async (page) => {
+        await opened(page)
+        for (const line of ['partition n3 | n1 n2', 'put seat Ada via=n1']) await makeMove(page, line)
+        expect(await roundIn(page)).toBe('attack')
+        await makeMove(page, 'get seat via=n3')
+        expect(await roundIn(page)).toBe('repair')
+      },
+      CALM,
+    ),
+  )
+
+  it('is won, repaired and handed in by clicks', { tags: 'deep', timeout: TEST_MS }, async () =>
     visit(
       await writePage([NAME]),
       async (page) => {
@@ -136,7 +150,7 @@ describeInChromium('a challenge in the page', (visit) => {
     ),
   )
 
-  it('shows why its set-up has failed, and offers no move', { timeout: TEST_MS }, async () => {
+  it('shows why its set-up has failed, and offers no move', { tags: 'deep', timeout: TEST_MS }, async () => {
     const file = join(freshFolder(), 'broken.md')
     // `page` refuses a key that cannot win, but has no solution to play in a handout.
     const handout = await runBuilt(['mark', '--blank', NAME], '', freshFolder())

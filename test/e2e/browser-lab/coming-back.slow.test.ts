@@ -149,7 +149,7 @@ describeInChromium('coming back to the page', (visit) => {
     expect(await Promise.all(frames.map(keysOf))).toEqual([['k0'], ['k1']])
   })
 
-  test('starts again if the saved run cannot be replayed, and says so once', 'lesson=mine', async (page) => {
+  deepTest('starts again if the saved run cannot be replayed, and says so once', 'lesson=mine', async (page) => {
     await submit(page, 'put first mine')
     const { saved } = await stateOf(page)
     const run = { ...saved, fragment: saved.fragment.replaceAll('put+first+mine', 'save+x.md') }
@@ -164,14 +164,14 @@ describeInChromium('coming back to the page', (visit) => {
   const STEPS = ['put a mine', 'put b mine', 'put c mine'].map((line) => `Write.\n\n\`\`\`lab\n> ${line}\n\`\`\`\n\n`)
   const QUESTION = '```predict\nDoes it work?\n- [x] yes\n- [ ] no\nbecause: it does\n```\n\n'
   const ASKING = `---\nmode: raft\nnodes: 3\n---\n# Mine\n\n${STEPS[0]}${QUESTION}${STEPS[1]}${STEPS[2]}`
-  for (const [what, before, after, keys, answers = 1, tags = ['deep']] of [
+  for (const [what, before, after, keys, answers = 1] of [
     ['its prose', 'Write.', 'First a word.\n\nThen write.', ['a', 'b']],
     ['a setting that delays the start', 'nodes: 3', 'nodes: 3\nelection: 3000-4000ms', ['a', 'b']],
-    ['its steps, with a new one', STEPS[0], STEPS[0].replace('put a', 'put new') + STEPS[0], ['new', 'a', 'b'], 1, []],
+    ['its steps, with a new one', STEPS[0], STEPS[0].replace('put a', 'put new') + STEPS[0], ['new', 'a', 'b']],
     ['its steps, without a removed one', STEPS[1], '', ['a']],
     ['a question, which stays unanswered', '- [x] yes\n- [ ] no', '- [ ] no\n- [x] yes', ['a', 'b'], 0],
   ])
-    it(`continues a lesson after an edit of ${what}`, { timeout: TEST_MS, tags }, async () => {
+    it(`continues a lesson after an edit of ${what}`, { timeout: TEST_MS, tags: 'deep' }, async () => {
       const own = freshFolder()
       const look = async (page: Page) => {
         await takeLesson(page, { onCard: async (main) => main === 'run' && (await keysOf(page)).length === 2 })

@@ -1,8 +1,10 @@
 /** Compares the times of the space-time diagram with those that the lab records in its history. */
+
 import { expect, it } from 'vitest'
 import { drawnRunOf } from '../../../src/browser-lab/diagram/drawn-run.ts'
 import { EventLog } from '../../../src/browser-lab/diagram/event-log.ts'
 import { describeDiagram } from '../../../src/browser-lab/ui/diagram/describe-diagram.ts'
+import { deepOnly } from '../../depth.ts'
 import { withRun } from './node-runs.ts'
 
 const WHOLE_RUN = { fromMs: 0, untilMs: Number.POSITIVE_INFINITY }
@@ -39,10 +41,10 @@ function play(lines: readonly string[]) {
 }
 
 it.each([
-  ['at speed 1', ['get a', 'wait 2s', 'get a']],
+  ...deepOnly(['at speed 1', ['get a', 'wait 2s', 'get a']]),
   ['in slow motion', ['speed 1/20', 'get a', 'wait 2s', 'get a']],
   ['across changes of speed', ['speed 1/100', 'get a', 'speed 1', 'wait 1800ms', 'speed 1/5', 'get a']],
-  ['in steps', ['speed 0', 'get a &', 'step 20', 'get a &', 'step 20']],
+  ...deepOnly(['in steps', ['speed 0', 'get a &', 'step 20', 'get a &', 'step 20']]),
 ])("has the lab's times %s", async (_, lines) => {
   const { recordedMs, drawnMs, pauses } = await play(lines)
   expect(recordedMs).toHaveLength(4)

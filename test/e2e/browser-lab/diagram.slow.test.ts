@@ -80,7 +80,7 @@ describeInChromium('the space-time diagram', (visit) => {
     }),
   )
 
-  it('shows the tables of a card in a small frame', { timeout: TEST_MS }, () =>
+  it('shows the tables of a card in a small frame', { tags: 'deep', timeout: TEST_MS }, () =>
     visit(
       `${url}#lesson=${TABLES}&card=5&view=picture`,
       async (page) => {
@@ -94,7 +94,7 @@ describeInChromium('the space-time diagram', (visit) => {
     ),
   )
 
-  it("shows the lab's time in slow motion, and saves a diagram whose texts nothing covers", { timeout: TEST_MS }, () =>
+  it("shows the lab's time in slow motion, and saves a diagram whose texts nothing covers", { tags: 'deep', timeout: TEST_MS }, () =>
     at('mode=raft&nodes=3&seed=1', async (page) => {
       await opened(page)
       await button(page, 'Diagram').click()
@@ -126,7 +126,7 @@ describeInChromium('the space-time diagram', (visit) => {
     }),
   )
 
-  it('draws the faults, the losses and the quorum of a free lab', { timeout: TEST_MS }, () =>
+  it('draws the faults, the losses and the quorum of a free lab', { tags: 'deep', timeout: TEST_MS }, () =>
     at('mode=dynamo&nodes=3&w=2&seed=1', async (page) => {
       await opened(page)
       await button(page, 'Diagram').click()

@@ -1,4 +1,5 @@
 /** Runs the labs that the page downloads, as they are and with a setting that changes their result. */
+
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
@@ -7,6 +8,7 @@ import { labDownloadOf } from '../../../src/browser-lab/worker/lab-download.ts'
 import { Playhead } from '../../../src/browser-lab/worker/playhead.ts'
 import { summariseVerdicts } from '../../../src/events/history-verdicts.ts'
 import { savableSession } from '../../../src/lab/commands/saved-session.ts'
+import { deepOnly } from '../../depth.ts'
 import { freshFolder, runBuilt } from '../built-cli-runner.ts'
 import { give, withRun } from './node-runs.ts'
 
@@ -38,14 +40,22 @@ it.each([
     { state: 'broken', isPromised: false },
     ['r: 1', 'r: 2'],
   ],
-  [
-    'a broken promise',
-    'mode=raft&nodes=3&bug=local-reads&check-quorum=off',
-    OLD_LEADER,
-    { state: 'broken', isPromised: true },
-    ['local-reads', 'none'],
-  ],
-  ['a violation in stopped time', 'mode=dynamo&nodes=3&w=2&r=1', [...STALE_READ, 'speed 0', 'step'], { state: 'broken' }, ['r: 1', 'r: 2']],
+  ...deepOnly(
+    [
+      'a broken promise',
+      'mode=raft&nodes=3&bug=local-reads&check-quorum=off',
+      OLD_LEADER,
+      { state: 'broken', isPromised: true },
+      ['local-reads', 'none'],
+    ],
+    [
+      'a violation in stopped time',
+      'mode=dynamo&nodes=3&w=2&r=1',
+      [...STALE_READ, 'speed 0', 'step'],
+      { state: 'broken' },
+      ['r: 1', 'r: 2'],
+    ],
+  ),
 ])('carries %s', { timeout: 120_000 }, async (_, link, lines, verdict, [from, to]) => {
   const { text, shown } = await downloadAfter(link, lines)
   expect(shown).toMatchObject({ check: 'linearizable', ...verdict })
@@ -55,7 +65,7 @@ it.each([
   expect(await runLab(changed)).toMatchObject({ code: 1, out: expect.stringContaining('expect not linearizable') })
 })
 
-it('does not claim what Dynamo does not promise, and a final read would break', { timeout: 120_000 }, async () => {
+it('does not claim what Dynamo does not promise, and a final read would break', { tags: 'deep', timeout: 120_000 }, async () => {
   const lines = ['partition n3 | n1 n2', 'put city Paris via=n3', 'put city Rome via=n1', 'get city via=n1', 'heal']
   const { text, shown } = await downloadAfter('mode=dynamo&nodes=3&w=2&r=1', lines)
   expect(shown).toMatchObject({ check: 'linearizable', state: 'whole' })
@@ -63,14 +73,14 @@ it('does not claim what Dynamo does not promise, and a final read would break', 
   expect(await runLab(text)).toMatchObject({ code: 0 })
 })
 
-it.each([
-  ['memcache', 'put city Oslo'],
-  ['nfs', 'create notes'],
-  ['raft', 'get city'],
-])('has no final check without anything to judge, in %s mode after %s', { timeout: 120_000 }, async (mode, request) => {
-  const { text } = await downloadAfter(`mode=${mode}`, [request, 'kill n1'])
-  expect(await runLab(text)).toMatchObject({ code: 0 })
-})
+it.each([['memcache', 'put city Oslo'], ...deepOnly(['nfs', 'create notes'], ['raft', 'get city'])])(
+  'has no final check without anything to judge, in %s mode after %s',
+  { tags: 'deep', timeout: 120_000 },
+  async (mode, request) => {
+    const { text } = await downloadAfter(`mode=${mode}`, [request, 'kill n1'])
+    expect(await runLab(text)).toMatchObject({ code: 0 })
+  },
+)
 
 it('keeps each moment ready for a download without reading the clock, which would change the run', () =>
   withRun({ mode: 'raft' }, async (run) => {
@@ -80,14 +90,14 @@ it('keeps each moment ready for a download without reading the clock, which woul
     expect(run.lab.nowNs() - secondNs).toBe(secondNs - firstNs)
   }))
 
-it('carries several violations, after a check that the user typed', { timeout: 120_000 }, async () => {
+it('carries several violations, after a check that the user typed', { tags: 'deep', timeout: 120_000 }, async () => {
   const lines = ['partition n1 n2 | n3', 'append k a via=n1', 'append k b via=n3', 'heal', 'wait 5s', 'get k', 'check nothing-lost']
   const { text } = await downloadAfter('mode=dynamo&nodes=3&w=1&r=1&versions=lww', lines)
   expect(text).toContain('> expect not linearizable\n> expect not nothing-lost\n')
   expect(await runLab(text)).toMatchObject({ code: 0 })
 })
 
-it.each(['pbft', 'raft'])(
+it.each(['raft', ...deepOnly('pbft')])(
   'fails in %s mode if an invariant holds which the page showed as violated',
   { timeout: 120_000 },
   async (mode) => {

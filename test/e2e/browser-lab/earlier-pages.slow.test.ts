@@ -13,7 +13,7 @@ const RELEASES = join(ROOT, 'test', 'fixtures', 'releases')
 const CALM = { reducedMotion: 'reduce' } as const
 const fileOf = (release: string): string => join(RELEASES, release, 'stored', 'page.json')
 const releases = readdirSync(RELEASES).filter((release) => existsSync(fileOf(release)))
-/** `lesson-record.test.ts` and `mark` read the records and links of every release without a browser. */
+/** `lesson-record.test.ts` reads the records of every release without a browser. */
 const IN_CI = ['c5b3ae56']
 /** This lesson has other rows and headings than in 0.7.0. Its stored run waits at this task, after commands of the same names. */
 const REWRITTEN = { lesson: 'sharded/table-dead-server', task: 'kill n2' }
@@ -56,7 +56,7 @@ describeInChromium("today's page", (visit) => {
         ).toMatchObject(shown.map((answer) => ({ ...answer, text: compared(answer.text) })))
       })
 
-    it('shows the stored progress', { tags }, () =>
+    it('shows the stored progress', { tags: 'deep' }, () =>
       visit(
         url,
         async (page) => {
@@ -74,11 +74,11 @@ describeInChromium("today's page", (visit) => {
 
     if (unfinished === undefined) return
     // A wrong hash stands for a later page that sends other datagrams, and so has to catch up with the run.
-    for (const [how, change, options] of [
-      ['as it was stored', (runs: string) => runs, { tags }],
-      ['if its replay differs', (runs: string) => runs.replaceAll(/hash=\w+/g, 'hash=0123456789abcdef'), { tags: 'deep' }],
+    for (const [how, change] of [
+      ['as it was stored', (runs: string) => runs],
+      ['if its replay differs', (runs: string) => runs.replaceAll(/hash=\w+/g, 'hash=0123456789abcdef')],
     ])
-      it(`continues the unfinished lesson at the same place, ${how}`, options, () => {
+      it(`continues the unfinished lesson at the same place, ${how}`, { tags: 'deep' }, () => {
         const { lesson, ...place } = unfinished
         const look = async (page) => {
           await opened(page)

@@ -20,7 +20,7 @@ describeInChromium('a lesson that is assigned', (visit) => {
     url = await writePage(['mine.md', 'other.md'], cwd)
   })
 
-  it('starts with Enter after it was chosen in the menu', { timeout: TEST_MS }, () =>
+  it('starts with Enter after it was chosen in the menu', { tags: 'deep', timeout: TEST_MS }, () =>
     visit(
       `${url}#lesson=other`,
       async (page) => {

@@ -2,6 +2,7 @@
  * Plays each directed lesson as the page does. No frame may print a value that is missing, and a card at rest must have on the screen
  * whatever its words point at.
  */
+
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
@@ -15,6 +16,7 @@ import { Animation } from '../../../src/browser-lab/ui/picture/motion/animation.
 import { captionOf, holdsOf } from '../../../src/browser-lab/ui/picture/node-look.ts'
 import { LessonReader } from '../../../src/browser-lab/worker/lesson-reader.ts'
 import { Playhead, type Still } from '../../../src/browser-lab/worker/playhead.ts'
+import { sampled } from '../../depth.ts'
 import { freshFolder } from '../built-cli-runner.ts'
 import { missingFrom } from './card-references.ts'
 import { DIRECTED_LESSONS } from './directed-lessons.ts'
@@ -125,7 +127,7 @@ it('has the directed lessons to watch', () => {
 
 const SETUPS = [...DIRECTED_LESSONS.map((lesson) => ({ lesson })), { lesson: 'dynamo/cap', inMode: 'dynamo' }]
 
-it.each(SETUPS)('%j draws no missing value, and all that its cards point at', { timeout: TEST_MS }, async (setup) => {
+it.each(sampled(12, SETUPS))('%j draws no missing value, and all that its cards point at', { timeout: TEST_MS }, async (setup) => {
   const { frames, ...seen } = await watch(setup)
   expect(seen).toEqual({ broken: [], mistakes: [], missing: [], phase: 'done' })
   expect(frames).toBeGreaterThan(20)

@@ -117,33 +117,37 @@ describeInChromium("a lesson's card", (visit) => {
     ['deep'],
   )
 
-  test('is turned by keys, unless a control needs them', async (page) => {
-    await action(page, 'next').waitFor()
-    await press(page, 'ArrowRight')
-    for (const key of ['PageDown', 'ArrowRight']) await page.keyboard.press(key)
-    await press(page, 'PageUp')
-    expect(await cardOf(page)).toBe(0)
-    await press(page, 'PageDown')
-    await press(page, '1')
-    await press(page, 'PageDown')
-    await press(page, 'PageDown')
-    expect((await stateOf(page)).lesson).toMatchObject({ index: 2, shownLine: expect.any(String) })
+  test(
+    'is turned by keys, unless a control needs them',
+    async (page) => {
+      await action(page, 'next').waitFor()
+      await press(page, 'ArrowRight')
+      for (const key of ['PageDown', 'ArrowRight']) await page.keyboard.press(key)
+      await press(page, 'PageUp')
+      expect(await cardOf(page)).toBe(0)
+      await press(page, 'PageDown')
+      await press(page, '1')
+      await press(page, 'PageDown')
+      await press(page, 'PageDown')
+      expect((await stateOf(page)).lesson).toMatchObject({ index: 2, shownLine: expect.any(String) })
 
-    // The worker takes messages in their order, so the key after these shows that they turned nothing.
-    await page.getByRole('textbox', { name: 'Command' }).press('PageDown')
-    await page.getByLabel('Speed').press('PageUp')
-    await button(page, 'About').click()
-    await page.keyboard.press('PageDown')
-    await page.keyboard.press('PageDown')
-    await page.keyboard.press('Escape')
-    await page.locator('dialog').waitFor({ state: 'detached' })
-    await press(page, 'PageDown')
-    expect(await cardOf(page)).toBe(3)
+      // The worker takes messages in their order, so the key after these shows that they turned nothing.
+      await page.getByRole('textbox', { name: 'Command' }).press('PageDown')
+      await page.getByLabel('Speed').press('PageUp')
+      await button(page, 'About').click()
+      await page.keyboard.press('PageDown')
+      await page.keyboard.press('PageDown')
+      await page.keyboard.press('Escape')
+      await page.locator('dialog').waitFor({ state: 'detached' })
+      await press(page, 'PageDown')
+      expect(await cardOf(page)).toBe(3)
 
-    await press(page, 'PageDown')
-    await press(page, 'PageDown')
-    await expect.poll(() => page.getByLabel('Speed').inputValue(), POLL).toBe('1/20')
-    await press(page, 'ArrowLeft')
-    expect(await cardOf(page)).toBe(3)
-  })
+      await press(page, 'PageDown')
+      await press(page, 'PageDown')
+      await expect.poll(() => page.getByLabel('Speed').inputValue(), POLL).toBe('1/20')
+      await press(page, 'ArrowLeft')
+      expect(await cardOf(page)).toBe(3)
+    },
+    ['deep'],
+  )
 })

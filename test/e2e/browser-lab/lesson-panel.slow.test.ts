@@ -110,7 +110,7 @@ describeInChromium('a lesson in the page', (visit) => {
     expect(patient).toEqual(hurried)
   })
 
-  it("takes the student's own commands, undoes them, and tries a failed step again", { timeout: TEST_MS }, () =>
+  it("takes the student's own commands, undoes them, and tries a failed step again", { tags: 'deep', timeout: TEST_MS }, () =>
     inLesson(
       ELECTION,
       async (page) => {
@@ -144,7 +144,7 @@ describeInChromium('a lesson in the page', (visit) => {
     ),
   )
 
-  it("shows a teacher's figure and explains a term, without a script or a request", { timeout: TEST_MS }, async () => {
+  it("shows a teacher's figure and explains a term, without a script or a request", { tags: 'deep', timeout: TEST_MS }, async () => {
     const own = freshFolder()
     const active = '<script>console.log("script")</script><image href="other.png" onerror="console.log(1)"/>'
     writeFileSync(join(own, 'overlap.svg'), `<svg xmlns="http://www.w3.org/2000/svg" width="120" height="60">${active}</svg>`)

@@ -1,4 +1,5 @@
 /** Takes lessons in Chromium: each must draw its subject from the run, and its "Hand in" link must earn the point. */
+
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, expect, it } from 'vitest'
@@ -27,13 +28,13 @@ describeInChromium('the subject of a lesson', (visit) => {
   })
   const at = (fragment, look) => visit(`${url}#${fragment}`, look, CALM)
 
-  it.each(SUBJECTS)('is drawn in %s', { timeout: TEST_MS }, (lesson, card, shown) =>
+  it.each(SUBJECTS)('is drawn in %s', { timeout: TEST_MS, tags: 'deep' }, (lesson, card, shown) =>
     at(`lesson=${lesson}&card=${card}`, async (page) => {
       await expect.poll(async () => (await page.locator('.panel').allInnerTexts()).join(), POLL).toMatch(shown)
     }),
   )
 
-  it('lies on the servers in sharded/table-dead-server', { timeout: TEST_MS }, () =>
+  it('lies on the servers in sharded/table-dead-server', { tags: 'deep', timeout: TEST_MS }, () =>
     at('lesson=sharded/table-dead-server&card=2', async (page) => {
       await shows(page, '.arrow.bad[data-arrow="c0 n2"]')
       await expect.poll(() => page.locator('[data-caption=n2] .item.tentative').allTextContents(), POLL).toContain('Tala')
@@ -42,7 +43,7 @@ describeInChromium('the subject of a lesson', (visit) => {
     }),
   )
 
-  it('is handed in from the list, after going back and a new visit', { timeout: TEST_MS }, () =>
+  it('is handed in from the list, after going back and a new visit', { tags: 'deep', timeout: TEST_MS }, () =>
     at('lesson=clients/retries-once', async (page) => {
       await takeLesson(page)
       await shows(page, '.lesson-panel .hand-in')

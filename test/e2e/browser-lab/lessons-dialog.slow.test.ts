@@ -28,7 +28,7 @@ describeInChromium('the lessons and the help of the page', (visit) => {
     url = await writePage()
   }, TEST.timeout)
 
-  it('opens with the first path on a phone, and continues the lesson that was played last', TEST, () =>
+  it('opens with the first path on a phone, and continues the lesson that was played last', { ...TEST, tags: 'deep' }, () =>
     visit(
       url,
       async (page) => {
@@ -76,7 +76,7 @@ describeInChromium('the lessons and the help of the page', (visit) => {
     ),
   )
 
-  it('offers no way to save or quit', TEST, () =>
+  it('offers no way to save or quit', { ...TEST, tags: 'deep' }, () =>
     visit(
       `${url}#mode=raft`,
       async (page) => {

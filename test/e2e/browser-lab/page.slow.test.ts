@@ -67,7 +67,7 @@ describeInChromium('the page', (visit) => {
     )
   })
 
-  it('steps, drops a message, cuts a link and splits the network', { timeout: TEST_MS }, () =>
+  it('steps, drops a message, cuts a link and splits the network', { tags: 'deep', timeout: TEST_MS }, () =>
     visit(
       url,
       async (page) => {
@@ -94,7 +94,7 @@ describeInChromium('the page', (visit) => {
     ),
   )
 
-  it('goes back in time, and continues from there', { timeout: TEST_MS }, () =>
+  it('goes back in time, and continues from there', { tags: 'deep', timeout: TEST_MS }, () =>
     visit(
       url,
       async (page) => {
@@ -171,7 +171,7 @@ describeInChromium('the page', (visit) => {
     ),
   )
 
-  it("opens a teacher's lab, whose text stays text, and fails its wrong step", { timeout: TEST_MS }, async () => {
+  it("opens a teacher's lab, whose text stays text, and fails its wrong step", { tags: 'deep', timeout: TEST_MS }, async () => {
     const [folder, markup] = [freshFolder(), '</script><img src=x onerror=alert(1)>']
     const lab = `---\nmode: [raft, etcd]\nnodes: 3\n---\n# Mine ${markup}\n\n${markup}\n\n\`\`\`lab\n> put a 1\n> get a\n2\n\`\`\`\n`
     writeFileSync(join(folder, 'mine.md'), lab)

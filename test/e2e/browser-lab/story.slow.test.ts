@@ -32,7 +32,7 @@ describeInChromium('the story', (visit) => {
     url = await writePage()
   })
 
-  it("plays the README's story, opens the proof, and cures it", { timeout: TEST_MS }, () =>
+  it("plays the README's story, opens the proof, and cures it", { tags: 'deep', timeout: TEST_MS }, () =>
     visit(
       url,
       async (page) => {

@@ -26,7 +26,7 @@ const OF_MANUAL = filesIn('docs', /\.md$/).flatMap((page) =>
   ),
 )
 const SOURCES = [...OF_MANUAL, ['the template', protocolTemplate('ts')]]
-const IN_CI = ['the template', 'examples/chain.ts']
+const IN_CI = ['the template']
 
 async function exitCodes(file, source, flags) {
   const dir = freshFolder()

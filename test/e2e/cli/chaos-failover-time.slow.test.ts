@@ -29,7 +29,7 @@ async function chaos(context, lines, flags) {
 }
 
 describe.runIf(process.platform === 'linux')('a service with a long timeout', { timeout: 600_000 }, () => {
-  test('is measured, and fails in a partition that outlasts the result', async (context) => {
+  test('is measured, and fails in a partition that outlasts the result', { tags: 'deep' }, async (context) => {
     const { code, err, dir, suite, coverage, runs } = await chaos(context, '', '--faults partition')
     const seconds = Number(/--failover-time (\d+)s/.exec(suite.reproduce)[1])
     expect([code, runs, seconds * 1000 >= LEAST_MS], err).toEqual([1, 2, true])

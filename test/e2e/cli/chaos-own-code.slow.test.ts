@@ -1,9 +1,11 @@
 /** Tests `splitbrain chaos` on protocols with textbook bugs, and what it tells of them. */
+
 import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { describe, expect, test } from 'vitest'
+import { deepOnly } from '../../depth.ts'
 import { folderWith } from '../../own-code.ts'
-import { ROOT, runBuilt } from '../built-cli-runner.ts'
+import { ROOT, refusal, runBuilt } from '../built-cli-runner.ts'
 
 const LONG = { timeout: 600_000 }
 
@@ -18,7 +20,7 @@ const sectionOf = (report, heading) => report.split('\n## ').find((section) => s
 const failedChecks = ({ checks }) => checks.filter(({ passed }) => !passed).map(({ name }) => name)
 
 describe('a protocol without clients', LONG, () => {
-  test('passes its rounds if it is correct', async () => {
+  test('passes its rounds if it is correct', { tags: 'deep' }, async () => {
     const { code, err, suites } = await chaos(folderWith('election', 'none'), '--simulated --seed 1 --rounds 2 --length 4s')
     expect(code, err).toBe(0)
     expect(suites[0].checks.map(({ name }) => name)).toEqual(expect.arrayContaining(['invariants', 'at-end']))
@@ -26,7 +28,7 @@ describe('a protocol without clients', LONG, () => {
 
   test.each([
     ['invariants', 'if (me.memory.votes.length < me.majority) return', '', /me\.send\(me\.peers, \{ type: 'ask'.*/],
-    ['at-end', "role === 'leader').length === 1", "role === 'leader').length === 0"],
+    ...deepOnly(['at-end', "role === 'leader').length === 1", "role === 'leader').length === 0"]),
   ])('fails a round by %s', async (check, text, replacement, ask = null) => {
     const ownVote = "me.emit('elected', { term: me.disk.term }); $&"
     const edit = (source) => (ask === null ? source : source.replace(ask, ownVote)).replace(text, replacement)
@@ -36,19 +38,19 @@ describe('a protocol without clients', LONG, () => {
 
   test('takes no choices of a load, and a lab cannot start one', async () => {
     const dir = folderWith('election', 'none')
-    expect((await chaos(dir, '--simulated --rate 10/s')).code).toBe(2)
+    expect(await chaos(dir, '--simulated --rate 10/s')).toMatchObject(refusal('no operations'))
     writeFileSync(join(dir, 'lab.md'), '---\nmode: ./mine.ts\n---\n```lab\n> load start\n```\n')
-    expect((await runBuilt(['run', 'lab.md', '--simulated'], '', dir)).code).toBe(2)
+    expect(await runBuilt(['run', 'lab.md', '--simulated'], '', dir)).toMatchObject(refusal('no operations'))
   })
 })
 
-test('an assertion is a rule of the search and of the rounds', LONG, async () => {
+test('an assertion is a rule of the search and of the rounds', { ...LONG, tags: 'deep' }, async () => {
   const { code, search, suites } = await chaos(folderWith('assert-only', 'none'), '--simulated --seed 1 --rounds 1 --length 4s --search')
   expect([code, search.search.finding.rule, suites[0].status]).toEqual([1, 'assertion', 'failed'])
 })
 
 describe('the search', LONG, () => {
-  test('finds a stale promise, and its report has a schedule that fails until the bug is mended', async () => {
+  test('finds a stale promise, and its report has a schedule that fails until the bug is mended', { tags: 'deep' }, async () => {
     const dir = folderWith('paxos', 'stale-promise')
     const { code, err, search } = await chaos(dir, '--seed 1 --rounds 0')
     expect([code, search.search.finding.rule], err).toEqual([1, 'linearizable'])
@@ -91,7 +93,7 @@ describe('the search', LONG, () => {
   })
 
   for (const seed of [1, 2, 3])
-    test(`shows the requests and the merge of a failure to converge, from seed ${seed}`, { tags: seed === 1 ? [] : ['deep'] }, async () => {
+    test(`shows the requests and the merge of a failure to converge, from seed ${seed}`, { tags: 'deep' }, async () => {
       const dir = folderWith('orset', 'skips-covered')
       const { code, err, search } = await chaos(dir, `--seed ${seed} --rounds 0`)
       const summary = sectionOf(reportOf(dir, search), 'Summary')
@@ -107,7 +109,7 @@ describe('the search', LONG, () => {
     })
 })
 
-test("the report of a lab has the state that broke a protocol's always rule", LONG, async () => {
+test("the report of a lab has the state that broke a protocol's always rule", { ...LONG, tags: 'deep' }, async () => {
   const rule = "always: { 'few items': (world) => world.all(replica).every(({ disk }) => !('b' in disk.copy.items && disk.copy.items.b)) },"
   const dir = folderWith('orset', 'none', (source) => source.replace('atEnd:', `${rule} atEnd:`))
   writeFileSync(join(dir, 'lab.md'), '---\nmode: ./mine.ts\n---\n```lab\n> insert a via=n1\n> insert b via=n1\n> wait 2s\n```\n')

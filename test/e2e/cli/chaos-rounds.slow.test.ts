@@ -1,9 +1,11 @@
 /** Tests the rounds of `splitbrain chaos` on other people's programs, and the flags that shape rounds. */
+
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
+import { deepOnly } from '../../depth.ts'
 import { skipIfStalled } from '../../stalls.ts'
-import { freshFolder, ROOT, runBuilt } from '../built-cli-runner.ts'
+import { freshFolder, ROOT, refusal, runBuilt } from '../built-cli-runner.ts'
 import { isOnExt4 } from '../drivers/servers/power-cut/ext4.ts'
 
 const LONG = { timeout: 400_000 }
@@ -25,7 +27,7 @@ describe.runIf(isOnExt4())('a service that says it survives a power cut', LONG, 
     expect(suite.reproduce).toContain('--faults powercut')
   })
 
-  test('passes if it does', async (context) => {
+  test('passes if it does', { tags: 'deep' }, async (context) => {
     const { code, err, suite, coverage } = await chaos(`${JOURNAL} --set fsync=always --seed 1 --rounds 1`)
     skipIfStalled(suite, context)
     expect([code, (coverage.struck.powercut ?? 0) + coverage.idle.powercut >= 2], err).toEqual([0, true])
@@ -34,7 +36,7 @@ describe.runIf(isOnExt4())('a service that says it survives a power cut', LONG, 
 
 describe.runIf(process.platform === 'linux')('a service', LONG, () => {
   test.for([
-    ['passes if the damaged node refuses to start', 1, 0],
+    ...deepOnly(['passes if the damaged node refuses to start', 1, 0]),
     ['fails if the damaged node serves without its data', 3, 1],
   ])('%s', async ([, used, expected], context) => {
     // This seed damages n3.
@@ -49,7 +51,7 @@ describe.runIf(process.platform === 'linux')('a service', LONG, () => {
 describe("Maelstrom's nodes", LONG, () => {
   const NODES = `--mode maelstrom --bin ${join(ROOT, 'test/fixtures/maelstrom-nodes/lin-kv.mjs')} --nodes 3 --length 2s --seed 1`
 
-  test('fail if each keeps its own store', async () => {
+  test('fail if each keeps its own store', { tags: 'deep' }, async () => {
     const { code, err, violated, coverage } = await chaos(`${NODES} --rounds 1 --set args=local-store`)
     expect([code, violated, coverage.onRequest], err).toEqual([1, ['workload'], ['kill', 'dup']])
   })
@@ -66,7 +68,7 @@ describe("Maelstrom's nodes", LONG, () => {
   })
 })
 
-test('--failover-time gives any system a long partition and a long pause of its leader', LONG, async () => {
+test('--failover-time gives any system a long partition and a long pause of its leader', { ...LONG, tags: 'deep' }, async () => {
   const { code, err, coverage } = await chaos('--simulated --rounds 1 --seed 1 --length 2s --rate 20/s --nodes 3 --failover-time 10s')
   expect(code, err).toBe(0)
   expect(Math.min(coverage.longestMs.partition, coverage.longestMs.sleep)).toBeGreaterThan(20_000)
@@ -76,7 +78,7 @@ test('--failover-time gives any system a long partition and a long pause of its 
 describe('--for', LONG, () => {
   const SHORT = '--simulated --nodes 1 --faults sleep --length 2s --rate 20/s --clients 1 --seed 1 --jobs 2'
 
-  test('keeps only the latest passes, and counts the others', async () => {
+  test('keeps only the latest passes, and counts the others', { tags: 'deep' }, async () => {
     const { code, err, dir, result } = await chaos(`${SHORT} --for 1h --rounds 26 --report out`)
     const seeds = result.suites.map(({ seed }) => Number(seed))
     expect([code, result.omitted.passed, seeds.at(0), seeds.at(-1), result.searches], err).toEqual([0, 6, 7, 26, undefined])
@@ -85,7 +87,7 @@ describe('--for', LONG, () => {
     expect(readdirSync(join(dir, 'out')).sort()).toEqual(['index.html', 'junit.xml', 'result.json'])
   })
 
-  test('ends by itself when its time is over, and cuts no round short', async () => {
+  test('ends by itself when its time is over, and cuts no round short', { tags: 'deep' }, async () => {
     const { code, result } = await chaos(`${SHORT} --for 1s`)
     expect([code, new Set(result.suites.map(({ cases: [{ status }] }) => status))]).toEqual([0, new Set(['passed'])])
   })
@@ -98,18 +100,18 @@ describe('--for', LONG, () => {
 })
 
 test.each([
-  '--faults earthquake',
-  '--faults delay',
-  '--faults damage',
-  '--survives lie',
-  '--rate 1/s',
-  '--length 11m',
-  '--for 5',
-  '--failover-time 60',
-  '--failover-time 5s --rounds 0',
-  '--for 1m --rounds 0',
-  '--for 1m --shard 1/2 --seed 1',
-  '--mode maelstrom --bin a --keys 3',
-])('refuses %s', async (flags) => {
-  expect((await runBuilt(['chaos', ...flags.split(' ')])).code).toBe(2)
+  ['--faults earthquake', 'no kind of fault'],
+  ['--faults delay', 'only accompany'],
+  ['--faults damage', 'real servers'],
+  ['--survives lie', 'does not promise'],
+  ['--rate 1/s', 'at least 5/s'],
+  ['--length 11m', '2s to 10m'],
+  ['--for 5', 'with its unit'],
+  ['--failover-time 60', 'with its unit'],
+  ['--failover-time 5s --rounds 0', '--failover-time applies only'],
+  ['--for 1m --rounds 0', '--for applies only'],
+  ['--for 1m --shard 1/2 --seed 1', 'Leave out --shard'],
+  ['--mode maelstrom --bin a --keys 3', 'number of keys'],
+])('refuses %s', async (flags, cause) => {
+  expect(await runBuilt(['chaos', ...flags.split(' ')])).toMatchObject(refusal(cause))
 })

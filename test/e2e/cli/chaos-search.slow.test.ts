@@ -8,7 +8,7 @@ import { optionsFromSettings } from '../../../src/lab/run/options-from-settings.
 import { loadMode } from '../../../src/modes/load-mode.ts'
 import { exitOfSuite } from '../../../src/report/exit-codes.ts'
 import { start } from '../../start.ts'
-import { COMMAND, freshFolder, ROOT, runBuilt } from '../built-cli-runner.ts'
+import { COMMAND, freshFolder, ROOT, refusal, runBuilt } from '../built-cli-runner.ts'
 
 const LONG = { timeout: 400_000 }
 
@@ -47,13 +47,13 @@ describe('a finding', LONG, () => {
     expect((await runBuilt(search.reproduce.split(' ').slice(1), '', dir)).code).toBe(1)
     expect((await runBuilt(['run', join(search.folder, 'run.schedule')], '', dir)).code).toBe(1)
     expect(basename(realpathSync(join(dir, '.splitbrain/latest')))).toBe(basename(search.folder))
-    expect((await runBuilt(['minimise'], '', dir)).code).toBe(2)
+    expect(await runBuilt(['minimise'], '', dir)).toMatchObject(refusal('a finding of the simulator'))
     const [{ page }] = JSON.parse(readFileSync(join(dir, 'out/result.json'), 'utf8')).searches
     expect(existsSync(join(dir, 'out', page))).toBe(true)
     expect(readFileSync(join(dir, 'out/junit.xml'), 'utf8')).toMatch(/<testsuites [^>]*failures="1"/)
   })
 
-  test('is the same with any number of threads, and needs the setting that the user gave', async () => {
+  test('is the same with any number of threads, and needs the setting that the user gave', { tags: 'deep' }, async () => {
     const dir = withRegister()
     const flags = '--mode ./mine.js --set durable=off --seed 1 --rounds 0'
     const [one, three] = [await chaos(`${flags} --jobs 1`, dir), await chaos(`${flags} --jobs 3`, dir)]
@@ -62,7 +62,7 @@ describe('a finding', LONG, () => {
     expect((await runBuilt(one.search.reproduce.split(' ').slice(1), '', dir)).code).toBe(1)
   })
 
-  test('of a guided run with one node more is the same with any number of threads, and repeats', async () => {
+  test('of a guided run with one node more is the same with any number of threads, and repeats', { tags: 'deep' }, async () => {
     const flags = `--mode ${join(ROOT, 'test/fixtures/protocols/tombstones.ts')} --set bug=misses-delete --seed 1 --rounds 0`
     const [one, three] = [await chaos(`${flags} --jobs 1`), await chaos(`${flags} --jobs 3`)]
     expect([one.code, one.search.search.guidedRuns > 0], one.err).toEqual([1, true])
@@ -81,7 +81,7 @@ describe('a finding', LONG, () => {
 })
 
 describe('a search without a finding', LONG, () => {
-  test('passes a correct protocol, without playing its scenarios', async () => {
+  test('passes a correct protocol, without playing its scenarios', { tags: 'deep' }, async () => {
     const dir = withRegister()
     expect((await runBuilt(['sim', '--mode', './mine.js', '--seeds', '1..40'], '', dir)).code).toBe(1)
     const { code, err, search } = await chaos('--mode ./mine.js --seed 1 --rounds 0 --strict', dir)
@@ -96,7 +96,7 @@ describe('a search without a finding', LONG, () => {
     expect([code, search.status, search.skipped]).toEqual([3, 'skipped', expect.stringContaining(setting.split('=')[0])])
   })
 
-  test('has no verdict if the simulator cannot run the code', async () => {
+  test('has no verdict if the simulator cannot run the code', { tags: 'deep' }, async () => {
     const dir = freshFolder()
     const source = `import { readFileSync } from 'node:fs'
 import { protocol } from 'splitbrain/protocol'
@@ -128,7 +128,7 @@ export default p.define({ roles: { n1 } })`
   })
 })
 
-test('--rounds alone plays no search, and JUnit names the round in the same way for every seed', LONG, async () => {
+test('--rounds alone plays no search, and JUnit names the round in the same way for every seed', { ...LONG, tags: 'deep' }, async () => {
   const dir = withRegister()
   for (const seed of [1, 13]) {
     const { search, suites } = await chaos(`--mode ./mine.js --simulated --seed ${seed} --rounds 1 --length 2s --junit ${seed}.xml`, dir)
@@ -137,9 +137,11 @@ test('--rounds alone plays no search, and JUnit names the round in the same way 
   expect(junitNames(join(dir, '13.xml'))).toEqual(junitNames(join(dir, '1.xml')))
 })
 
-test.each(['--rounds 0 --no-search', '--rounds 0 --check sessions', '--mode etcd --search', '--mode etcd --rounds 0'])(
-  'refuses %s',
-  async (flags) => {
-    expect((await runBuilt(['chaos', ...flags.split(' ')])).code).toBe(2)
-  },
-)
+test.each([
+  ['--rounds 0 --no-search', 'nothing to run'],
+  ['--rounds 0 --check sessions', 'only rounds'],
+  ['--mode etcd --search', 'Leave out --search'],
+  ['--mode etcd --rounds 0', 'Leave out --rounds 0'],
+])('refuses %s', async (flags, cause) => {
+  expect(await runBuilt(['chaos', ...flags.split(' ')])).toMatchObject(refusal(cause))
+})

@@ -14,11 +14,11 @@ async function search(file: string, bug: string) {
   return [code, search.finding?.rule]
 }
 
-test('by a read-back', LONG, async () => {
+test('by a read-back', { ...LONG, tags: 'deep' }, async () => {
   expect(await search('sharder.ts', 'stale-stopped')).toEqual([1, 'linearizable'])
 })
 
-test('by a rule that reads the clocks', LONG, async () => {
+test('by a rule that reads the clocks', { ...LONG, tags: 'deep' }, async () => {
   expect(await search('sharder-lease.ts', 'forget-leases')).toEqual([1, 'one node has a running lease'])
 })
 

@@ -2,9 +2,9 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { repetitions } from '../../depth.ts'
+import { deepOnly, repetitions } from '../../depth.ts'
 import { describeWith } from '../../needs.ts'
-import { freshFolder, ROOT, runBuilt } from '../built-cli-runner.ts'
+import { freshFolder, ROOT, refusal, runBuilt } from '../built-cli-runner.ts'
 import { simulatedTable } from '../simulated-table.ts'
 
 const LONG = { timeout: 400_000 }
@@ -36,7 +36,7 @@ export default p.define({ roles: { n1 }, checks: ['nothing-lost'], ${more} })`
   return run(`chaos --mode ./mine.js --simulated --seed 1 ${flags}`, dir)
 }
 
-describe('a saved round', LONG, () => {
+describe('a saved round', { ...LONG, tags: 'deep' }, () => {
   const add = simulatedTable()
   for (const [name, check] of Object.entries({
     'chaos-old-leader': 'linearizable',
@@ -56,7 +56,7 @@ describe('a saved round', LONG, () => {
 
 test.for(['mode: raft\nnodes: 3', 'mode: dynamo\nnodes: 2\nn: 2\nw: 2\nr: 1'])(
   'victims=majority cuts off another node around the wipe, with %j',
-  LONG,
+  { ...LONG, tags: 'deep' },
   async (front) => {
     const dir = freshFolder()
     const commands = [
@@ -115,7 +115,7 @@ describe('a round', LONG, () => {
     for (const one of again) expect([one.code, one.suites[0].simulated]).toEqual([1, simulated])
   })
 
-  test('fails a system that takes no write after a restart, unless it is not meant to survive a crash', async () => {
+  test('fails a system that takes no write after a restart, unless it is not meant to survive a crash', { tags: 'deep' }, async () => {
     const condition = "op.f === 'get' || me.incarnation === 1"
     expect((await attackRegister(condition)).code).toBe(1)
     const { code, err, suites } = await attackRegister(condition, 'faults: { crash: false }')
@@ -123,44 +123,44 @@ describe('a round', LONG, () => {
     expect(suites.flatMap(commandsOfChaos).filter((line) => /^(kill|powercut|wipe)/.test(line))).toEqual([])
   })
 
-  test.each([
-    ['> 0', 0, []],
-    ['> 99', 1, ['at-end']],
-  ])('judges an atEnd rule that the number of keys is %s', async (bound, code, violated) => {
-    const rule = `atEnd: { stored: (world) => Object.keys(world.all(n1)[0].disk.values).length ${bound} }`
-    expect(await attackRegister('true', rule, SHORT_ROUND)).toMatchObject({ code, violated })
-  })
+  test.each([...deepOnly(['> 0', 0, []]), ['> 99', 1, ['at-end']]])(
+    'judges an atEnd rule that the number of keys is %s',
+    async (bound, code, violated) => {
+      const rule = `atEnd: { stored: (world) => Object.keys(world.all(n1)[0].disk.values).length ${bound} }`
+      expect(await attackRegister('true', rule, SHORT_ROUND)).toMatchObject({ code, violated })
+    },
+  )
 
   test.each([
     ['mustAnswer: true', 1],
     ['', 4],
     ["mayWait: ['census']", 0],
-  ])('with recovers: { %s }, an own operation without an answer gives exit code %i', async (recovers, code) => {
+  ])('with recovers: { %s }, an own operation without an answer gives exit code %i', { tags: 'deep' }, async (recovers, code) => {
     const more = `operations: { get: {}, put: {}, census: {} }, history: { any: (ops) => ops.length > 0 }, recovers: { ${recovers} }`
     const result = await attackRegister("op.f !== 'census'", more, SHORT_ROUND)
     expect(result.code, result.err).toBe(code)
   })
 
-  test('has no verdict if it served too little', async () => {
+  test('has no verdict if it served too little', { tags: 'deep' }, async () => {
     const { code, suites } = await attackRegister('me.now < 500 || me.now > 24_000', 'faults: { crash: false, clock: false }', '--rounds 1')
     expect([code, suites[0].cases[0].commands.find(({ passed }) => !passed).command]).toEqual([4, 'expect acked >= 50'])
   })
 
   test.each([
-    '--check linearisble',
-    '--set r=9',
-    '--set seed=3',
-    '--rounds -1',
-    '--mode maelstrom',
-    '--shard 1/2',
-    '--mode jobs --check linearizable',
-    '--mode etcd --simulated',
-  ])('refuses %s', async (flags) => {
-    expect((await runBuilt(['chaos', ...flags.split(' ')])).code).toBe(2)
+    ['--check linearisble', 'unknown check'],
+    ['--set r=9', 'unknown setting r'],
+    ['--set seed=3', '--seed'],
+    ['--rounds -1', 'from 0 to 1000'],
+    ['--mode maelstrom', '--bin'],
+    ['--shard 1/2', 'the same --seed'],
+    ['--mode jobs --check linearizable', 'nothing to judge'],
+    ['--mode etcd --simulated', 'cannot be simulated'],
+  ])('refuses %s', async (flags, cause) => {
+    expect(await runBuilt(['chaos', ...flags.split(' ')])).toMatchObject(refusal(cause))
   })
 })
 
-test("chaos stop undoes its faults, and leaves the user's", LONG, async () => {
+test("chaos stop undoes its faults, and leaves the user's", { ...LONG, tags: 'deep' }, async () => {
   const lines = [
     'load start rate=20/s',
     'cut c0 -> n1',
@@ -188,7 +188,7 @@ test('kinds= and with= choose the faults, also those that one fault adds to anot
   expect((await play('kinds=promote')).suites[0].cases[0].commands[1].passed).toBe(false)
 })
 
-test("the summary names a lab's own faults beside those of chaos", LONG, async () => {
+test("the summary names a lab's own faults beside those of chaos", { ...LONG, tags: 'deep' }, async () => {
   const dir = freshFolder()
   writeFileSync(
     join(dir, 'a.md'),
@@ -199,11 +199,11 @@ test("the summary names a lab's own faults beside those of chaos", LONG, async (
   expect(err).toMatch(/cut c0 -> n1.*partition/)
 })
 
-test('chaos leaves the record of run --failed alone', LONG, async () => {
+test('chaos leaves the record of run --failed alone', { ...LONG, tags: 'deep' }, async () => {
   const dir = freshFolder()
   writeFileSync(join(dir, 'a.md'), '---\nmode: raft\n---\n```lab\n> get a\n"1"\n```\n')
   await run('run a.md --simulated', dir)
-  await run('chaos --simulated --seed 1 --rounds 1 --length 2s', dir)
+  await run('chaos --simulated --seed 1 --rounds 1 --length 2s --nodes 1 --faults sleep --rate 20/s', dir)
   expect(await run('run --failed --simulated', dir)).toMatchObject({ code: 1, suites: [{ file: 'a.md' }] })
 })
 

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { main } from '../../../src/cli/main.ts'
 import { buildProgram } from '../../../src/cli/program.ts'
+import { sampled } from '../../depth.ts'
 import { papers } from '../../marking/submission-fixtures.ts'
 import { needs } from '../../needs.ts'
 import { Cells } from '../../tui/emulated-terminal.ts'
@@ -34,7 +35,7 @@ const SETUPS = [
   { shell: 'bash', as: 'an alias that fails', alias: 'false', lines: [['run zon\tp\t', 'run zone/p.ts']] },
 ]
 
-test.for(SETUPS)('the tab key completes in $shell, for $as', async ({ shell, alias, lines }) => {
+test.for(sampled(4, SETUPS))('the tab key completes in $shell, for $as', async ({ shell, alias, lines }) => {
   needs(shell)
   const home = freshFolder()
   symlinkSync(COMMAND, join(home, 'splitbrain'))

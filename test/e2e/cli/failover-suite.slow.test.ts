@@ -2,13 +2,13 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { freshFolder, runBuilt } from '../built-cli-runner.ts'
+import { freshFolder, refusal, runBuilt } from '../built-cli-runner.ts'
 
 const APP = ['--app', 'npm start', '--app-write', 'POST /orders/{id}', '--app-read', 'GET /orders']
 
 it('finds the bundled suites by name, and refuses them without a whole description of the application', async () => {
   expect((await runBuilt(['run', 'failovers/postgres', 'failovers/redis', '--check', '--strict', ...APP])).code).toBe(0)
-  for (const flags of [[], APP.slice(0, 4)]) expect((await runBuilt(['run', 'failovers/redis', ...flags])).code).toBe(2)
+  for (const flags of [[], APP.slice(0, 4)]) expect(await runBuilt(['run', 'failovers/redis', ...flags])).toMatchObject(refusal('--app'))
 })
 
 it('lists the labs without an application', async () => {
@@ -21,7 +21,7 @@ it('copies the labs with a description that they accept, and overwrites nothing'
   expect((await runBuilt(['new', '--failovers', 'own'], '', dir)).code).toBe(0)
   expect((await runBuilt(['run', 'own', '--check', '--strict', '--app-file', 'own/app.yaml'], '', dir)).code).toBe(0)
   writeFileSync(join(dir, 'own/app.yaml'), 'start: mine')
-  expect((await runBuilt(['new', '--failovers', 'own'], '', dir)).code).toBe(2)
+  expect(await runBuilt(['new', '--failovers', 'own'], '', dir)).toMatchObject(refusal('exists'))
   expect(readFileSync(join(dir, 'own/app.yaml'), 'utf8')).toBe('start: mine')
 })
 

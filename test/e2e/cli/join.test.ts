@@ -122,7 +122,8 @@ it('an existing table keeps its rows, corrections and columns; an unrelated file
     stderr: expect.stringContaining('different points for the same work of ada'),
   })
   expect(read(all)).toBe(text)
-  expect([(await cli(['join', part, '--csv', list])).code, read(list)]).toEqual([2, 'name,room\n'])
+  expect(await cli(['join', part, '--csv', list])).toMatchObject({ code: 2, stderr: expect.stringContaining('not a table of marks') })
+  expect(read(list)).toBe('name,room\n')
 })
 
 it('mark and join number the submissions, and joining is idempotent', async () => {

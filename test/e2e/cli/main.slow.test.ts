@@ -96,7 +96,10 @@ it('sim takes --seed for --seeds, but not both', async () => {
   const simulate = vi.fn(async () => 0)
   await cli(['sim', '--seed', '4'], { simulate })
   expect(simulate).toHaveBeenCalledWith(expect.objectContaining({ seeds: '4' }))
-  expect((await cli(['sim', '--seed', '4', '--seeds', '5'])).code).toBe(2)
+  expect(await cli(['sim', '--seed', '4', '--seeds', '5'])).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining('cannot be used with'),
+  })
 })
 
 it('explore searches with the settings of --set, and saves them', async () => {
@@ -189,7 +192,7 @@ describe('the lab with piped input', () => {
     const argv = ['--nodes', '3', '--seed', '7', '--pre-vote', 'off', '--bug', 'double-vote', '--sync', 'never']
     expect(await cli(argv, { openLab }, { stdin: 'get city\r\nget city' })).toEqual({ code: 0, stdout: 'Oslo\nOslo\n', stderr: '' })
     expect(requests).toEqual([{ mode: 'raft', nodes: 3, seed: 7, settings: { 'pre-vote': 'off', bug: 'double-vote', sync: 'never' } }])
-    expect((await cli([], { openLab }, { stdin: 'gte x\n' })).code).toBe(2)
+    expect(await cli([], { openLab }, { stdin: 'gte x\n' })).toMatchObject({ code: 2, stderr: expect.stringContaining('gte') })
   })
 
   it("uses the last --mode given and accepts that mode's flags", async () => {
@@ -393,7 +396,7 @@ describe('labs, new, check', () => {
     expect(readFileSync(file, 'utf8')).toContain('> put city Oslo')
     expect(await cli(['new', file])).toMatchObject({ code: 2, stderr: `splitbrain: ${file} already exists\n` })
     expect((await cli(['new', join(folder, 'no', 'such', 'x.md')])).code).toBe(3)
-    expect((await cli(['new', join(folder, 'mine')])).code).toBe(2)
+    expect(await cli(['new', join(folder, 'mine')])).toMatchObject({ code: 2, stderr: expect.stringContaining('mine.md') })
   })
 
   it('check verifies a history; an invalid file or model exits with 2', async () => {

@@ -1,7 +1,9 @@
 /** `sim`, `explore` and `chaos` pass a protocol only if one of its checks, rules or assertions had something to judge. */
+
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
+import { deepOnly } from '../../depth.ts'
 import { freshFolder, runBuilt } from '../built-cli-runner.ts'
 
 const LONG = { timeout: 300_000 }
@@ -35,12 +37,12 @@ async function outcomeOf(command: string, dir: string): Promise<unknown[]> {
 }
 
 describe('a protocol without a rule', LONG, () => {
-  test.each([SIM, EXPLORE, CHAOS])('has no verdict in %s, unless the run is not strict', async (command) => {
+  test.each([SIM, EXPLORE, ...deepOnly(CHAOS)])('has no verdict in %s, unless the run is not strict', async (command) => {
     expect(await outcomeOf(command, folderWith())).toEqual(WARNED)
     expect(await outcomeOf(`${command} --no-strict`, folderWith())).toEqual([0, ['nothing-judged']])
   })
 
-  test('has the same result in the folder of its round', async () => {
+  test('has the same result in the folder of its round', { tags: 'deep' }, async () => {
     const dir = folderWith()
     await runBuilt(`${CHAOS} --json out.json`.split(' '), '', dir)
     const [{ folder }] = JSON.parse(readFileSync(join(dir, 'out.json'), 'utf8')).suites
@@ -55,7 +57,7 @@ describe('a protocol without a rule', LONG, () => {
     expect(await exitCodeOf('join out.json', dir)).toBe(4)
   })
 
-  test('has no verdict for a single seed, nor for its schedule', async () => {
+  test('has no verdict for a single seed, nor for its schedule', { tags: 'deep' }, async () => {
     const dir = folderWith()
     expect(await exitCodeOf('sim --mode ./mine.js --seeds 1 --minimise', dir)).toBe(4)
     expect(await exitCodeOf('sim --mode ./mine.js --seeds 1 --trace --save one.schedule', dir)).toBe(4)
@@ -74,7 +76,7 @@ const IDLE_RULES = `checks: ['linearizable'],
   history: { 'reads nothing': () => true },
   sometimes: { 'is no rule': (world) => world.all().length > 0 }`
 
-describe.each([SIM, EXPLORE, CHAOS])('%s', LONG, (command) => {
+describe.each([SIM, EXPLORE, ...deepOnly(CHAOS)])('%s', LONG, (command) => {
   test('has no verdict if no check or rule has anything to judge', async () => {
     expect(await outcomeOf(command, folderWith(IDLE_RULES))).toEqual(WARNED)
   })
@@ -100,8 +102,10 @@ describe('explore', LONG, () => {
 
   test.each([
     ['({ history }) => history.filter(({ result }) => result === 1).length <= 1', [1, []]],
-    ["({ history }) => history.every(({ outcome, result }) => outcome !== 'ok' || result === 1)", PASSED],
-    ["({ history }) => ({ unknown: history[0]?.f ?? 'nothing' })", WARNED],
+    ...deepOnly(
+      ["({ history }) => history.every(({ outcome, result }) => outcome !== 'ok' || result === 1)", PASSED],
+      ["({ history }) => ({ unknown: history[0]?.f ?? 'nothing' })", WARNED],
+    ),
   ])('takes its verdict from seeds if the only rule is the guarantee %s', async (safety, expected) => {
     expect(await outcomeOf(EXPLORE, folderWith(`guarantees: { tickets: { help: 'tickets', safety: ${safety} } }`))).toEqual(expected)
   })

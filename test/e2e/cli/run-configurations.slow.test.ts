@@ -3,7 +3,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import type { SuiteResult } from '../../../src/report/result.ts'
-import { freshFolder, runBuilt } from '../built-cli-runner.ts'
+import { freshFolder, refusal, runBuilt } from '../built-cli-runner.ts'
 
 const labText = (steps: string, front = ''): string =>
   `---\nmode: raft\nnodes: 1\npreset: fast\n${front}\n---\n\`\`\`lab\n${steps}\n\`\`\`\n`
@@ -57,7 +57,7 @@ const FREE = '> put seat free w=3 timeout=10s'
 const dynamoLab = (...steps: readonly string[]): string =>
   `---\nmode: dynamo\nnodes: 3\nstrict: true\nmatrix: r=1\n---\n\`\`\`lab\n${steps.join('\n')}\n\`\`\`\n`
 
-test('a stale read after the last check shows in the table and on a later page, and fails no lab', async () => {
+test('a stale read after the last check shows in the table and on a later page, and fails no lab', { tags: 'deep' }, async () => {
   const { run, read, dir } = project({ 'a.md': dynamoLab(FREE, '> check linearizable', STALE_READ) })
   expect(await run('a.md')).toMatchObject({ code: 0, out: expect.stringMatching(/passed,? +not linearizable/) })
   await runBuilt(['report', 'latest', '--out', 'page.html'], '', dir)
@@ -84,16 +84,16 @@ test('an outage counts by its time', { tags: 'deep' }, async () => {
 })
 
 test.each([
-  '--set r=1',
-  '--failed',
-  '--exclude a',
-  '--test-name-pattern (',
-  '--nodes 3 --update',
-  '--test-name-pattern nodes=1 --update',
-  '--nodes 3 --matrix nodes=1',
-])('%s is refused before anything starts', { tags: 'deep' }, async (flags) => {
+  ['--set r=1', 'no setting r'],
+  ['--failed', 'no earlier run'],
+  ['--exclude a', 'left by --exclude'],
+  ['--test-name-pattern (', 'regular expression'],
+  ['--nodes 3 --update', 'cannot be combined'],
+  ['--test-name-pattern nodes=1 --update', 'Select the whole lab'],
+  ['--nodes 3 --matrix nodes=1', 'set twice'],
+])('%s is refused before anything starts', { tags: 'deep' }, async (flags, cause) => {
   const { run, dir } = project({ 'a.md': labText(PUT, 'matrix: nodes=1,2') })
-  expect((await run(`a.md ${flags}`)).code).toBe(2)
+  expect(await run(`a.md ${flags}`)).toMatchObject(refusal(cause))
   expect(existsSync(join(dir, '.splitbrain'))).toBe(false)
 })
 

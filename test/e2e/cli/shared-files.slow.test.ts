@@ -145,7 +145,7 @@ describe.runIf(process.platform === 'linux')('the files for sharing', { timeout:
     expect(findings([join(dir, 'page.html')], { project: dir })).toEqual([])
   })
 
-  test('get the logs with --with-logs, but no variable', async () => {
+  test('get the logs with --with-logs, but no variable', { tags: 'deep' }, async () => {
     const dir = project({ loses: LOSES, differs: LABS['exec-differs'] })
     await runBuilt(['run', '.', '--jobs', '2', '--report', 'report', '--with-logs'], '', dir, env)
     for (const file of ['loses-service.html', 'differs-service.html', 'result.json', 'junit.xml'])
@@ -154,7 +154,7 @@ describe.runIf(process.platform === 'linux')('the files for sharing', { timeout:
     expect(findings([join(dir, 'report')], { ...ofUser, project: dir })).toEqual([])
   })
 
-  test("a shrunk lab refers to the application's file, and its bug report lacks the application's words", async () => {
+  test("a shrunk lab refers to the application's file, and its bug report lacks the application's words", { tags: 'deep' }, async () => {
     const dir = project({ loses: LOSES })
     const { out, err } = await runBuilt(['run', 'loses.md', '--minimise', '--minimise-time', '2m'], '', dir, env)
     const run = join(dir, '.splitbrain/latest')

@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { freshFolder, runBuilt } from '../built-cli-runner.ts'
+import { freshFolder, refusal, runBuilt } from '../built-cli-runner.ts'
 
 const labText = (front: string, rest = ''): string =>
   `---\n${front}\nnodes: 1\npreset: fast\n---\n\`\`\`lab\n> put a 1 timeout=10s\n\`\`\`\n${rest}`
@@ -52,5 +52,5 @@ test('the labs that "new" writes are strict', { tags: 'deep' }, async () => {
 
 test('--check refuses a file that looks like a lab, even with --no-strict', async () => {
   const { splitbrain } = project({ 'ok.md': labText('mode: raft'), 'typo.md': labText('mdoe: raft') })
-  expect((await splitbrain('run . --check --no-strict')).code).toBe(2)
+  expect(await splitbrain('run . --check --no-strict')).toMatchObject(refusal('typo.md'))
 })

@@ -4,7 +4,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { fence, papers } from '../../marking/submission-fixtures.ts'
 import { start } from '../../start.ts'
 import { eventually } from '../../wait.ts'
-import { COMMAND, runBuilt } from '../built-cli-runner.ts'
+import { COMMAND, refusal, runBuilt } from '../built-cli-runner.ts'
 import { leftAfter, mark } from '../process-finder.ts'
 import { openSession } from '../pseudo-terminal.ts'
 
@@ -51,7 +51,7 @@ function watch(line, cwd, env = process.env) {
 const nodeStarts = (marked) => eventually(() => expect([...marked.living().values()].join()).toContain('node-raft'), 20)
 const expectNoProcess = async (marked) => expect(await leftAfter(() => [...marked.living().values()], 20_000)).toEqual([])
 
-test('sim follows an import that is missing, broken, wrong and then right', async () => {
+test('sim follows an import that is missing, broken, wrong and then right', { tags: 'deep' }, async () => {
   const sim = watch('sim --watch --mode ./p.ts --seeds 1..8 --jobs 1', papers({ 'p.ts': PROTOCOL }))
   await sim.ends('error')
   sim.save('lib/place.ts', 'export const = ')
@@ -62,7 +62,7 @@ test('sim follows an import that is missing, broken, wrong and then right', asyn
   await sim.ends('passed')
 })
 
-test('sim follows a chain of `extends` in a tsconfig, also to a file that is missing', async () => {
+test('sim follows a chain of `extends` in a tsconfig, also to a file that is missing', { tags: 'deep' }, async () => {
   const aliasOf = (place) => JSON.stringify({ compilerOptions: { paths: { '@place': [`../lib/${place}.ts`] } } })
   const cwd = papers({
     'p.ts': PROTOCOL.replace('./lib/place', '@place'),
@@ -184,6 +184,12 @@ test('the keys run what failed, run all, and quit with the terminal restored', D
   expect(session.settings('after')).toBe(session.settings('before'))
 })
 
-test.each(['run -w', 'run -w . --failed', 'run -w -', 'run -w smoke --jbos 2', 'sim -w'])('%s is refused', async (line) => {
-  expect((await runBuilt(line.split(' '))).code).toBe(2)
+test.each([
+  ['run -w', 'needs a lab file'],
+  ['run -w . --failed', 'with --failed'],
+  ['run -w -', 'standard input'],
+  ['run -w smoke --jbos 2', '--jbos'],
+  ['sim -w', '--seeds'],
+])('%s is refused', async (line, cause) => {
+  expect(await runBuilt(line.split(' '))).toMatchObject(refusal(cause))
 })

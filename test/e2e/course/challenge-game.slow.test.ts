@@ -6,6 +6,7 @@ import { challengeButtons, challengeContent } from '../../../src/browser-lab/les
 import { roundOf } from '../../../src/course/challenges/game-state.ts'
 import { passageOf } from '../../../src/course/challenges/game-text.ts'
 import { makeHandout } from '../../../src/marking/handout.ts'
+import { deepOnly } from '../../depth.ts'
 import { levelText, SOLUTION } from '../../language/challenge/level-fixture.ts'
 import { freshFolder, runBuilt } from '../built-cli-runner.ts'
 import { withChallenge } from './challenge-student.ts'
@@ -36,7 +37,7 @@ test('refused lines, looks and thinking cost neither a move nor time', () =>
     expect(readdirSync(join(baseDir, '.splitbrain/runs'))).toHaveLength(1)
   }))
 
-test('another attack wins with a proof, is repaired, and wins on real processes', () =>
+test('another attack wins with a proof, is repaired, and wins on real processes', { tags: 'deep' }, () =>
   withChallenge(levelFile(), async ({ type, game, player, saved, baseDir }) => {
     const round = () => [roundOf(game()), passageOf(game(), player.state.lesson.parts).trim()]
     const tests = () => game().repair.tests.map(({ passed }) => passed)
@@ -62,7 +63,8 @@ test('another attack wins with a proof, is repaired, and wins on real processes'
     expect(won.code, won.out).toBe(0)
     expect(JSON.parse(won.out).suites[0].simulated).toBeUndefined()
     expect((await runBuilt(['run', 'idle.md'], '', baseDir)).code).toBe(1)
-  }))
+  }),
+)
 
 test("a repair leaves the attack's faults in place, although judging it has undone them", () =>
   withChallenge('challenges/stale-seat', async ({ type, game, lab }) => {
@@ -97,11 +99,12 @@ test('a handout has no solution to show', () => {
   })
 })
 
-test('a handout accepts no setting that only lets a needless request succeed', () =>
+test('a handout accepts no setting that only lets a needless request succeed', { tags: 'deep' }, () =>
   withChallenge(levelFile(NO_SOLUTION), async ({ type }) => {
     await type('partition n1 | rest', 'put seat Ada via=n1', 'put seat Ada via=n2', 'get seat via=n1')
     expect(statuses(await type('set w=1', 'set r=2'))).toEqual(['fail', 'ok'])
-  }))
+  }),
+)
 
 test('the proof names the write that was retried, and the health says which way the link is cut', () =>
   withChallenge('challenges/paid-twice', async ({ type, game, lab }) => {
@@ -140,20 +143,24 @@ test('a set-up that fails ends the game', () =>
 
 test.each([
   ['a failing set-up', { 'free w=3': 'free w=3\nfail *' }, 0, 1],
-  ['a goal that waiting meets', { 'not linearizable': 'faults = 0' }, 1, 1],
-  ['a solution that wins early', { 'not linearizable': 'faults = 1' }, 1, 1],
-  ['a needless move', { 'best: 3': 'best: 4', '> put seat Ada': '> get seat via=n1\n> put seat Ada' }, 1, 1],
-  ['a wrong stated answer', { '> get seat via=n3': '> get seat via=n3\nAda' }, 1, 1],
-  ['no solution', NO_SOLUTION, 1, 4],
+  ...deepOnly(
+    ['a goal that waiting meets', { 'not linearizable': 'faults = 0' }, 1, 1],
+    ['a solution that wins early', { 'not linearizable': 'faults = 1' }, 1, 1],
+    ['a needless move', { 'best: 3': 'best: 4', '> put seat Ada': '> get seat via=n1\n> put seat Ada' }, 1, 1],
+    ['a wrong stated answer', { '> get seat via=n3': '> get seat via=n3\nAda' }, 1, 1],
+  ),
+  ...deepOnly(['no solution', NO_SOLUTION, 1, 4]),
   ['a solution that does not win', { '> get seat via=n3': '> get seat via=n2' }, 2, 1],
-  ['a repair that does not help', { 'reset r=2': 'reset w=1' }, 3, 1],
-  [
-    'a repair without a node of the solution',
-    { 'repair: w=1': 'repair: nodes=2 n=2', 'reset r=2': 'reset nodes=2 n=2', '> kill n3': '' },
-    3,
-    4,
-  ],
-  ['a repair that stops the service', { 'reset r=2': 'reset r=3' }, 4, 1],
+  ...deepOnly(
+    ['a repair that does not help', { 'reset r=2': 'reset w=1' }, 3, 1],
+    [
+      'a repair without a node of the solution',
+      { 'repair: w=1': 'repair: nodes=2 n=2', 'reset r=2': 'reset nodes=2 n=2', '> kill n3': '' },
+      3,
+      4,
+    ],
+  ),
+  ...deepOnly(['a repair that stops the service', { 'reset r=2': 'reset r=3' }, 4, 1]),
 ])('run finds %s', async (_, edits, block, exitCode) => {
   const { code, out } = await runBuilt(['run', levelFile(edits), '--json', '-'])
   expect([JSON.parse(out).suites[0].cases.findIndex(({ status }) => status !== 'passed'), code]).toEqual([block, exitCode])

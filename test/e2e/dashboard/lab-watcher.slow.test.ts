@@ -191,7 +191,7 @@ describe('a text snapshot of a lab that sends only its hello', () => {
     expect(await take()).toEqual({ missing: 'the lab ended before it sent its state' })
   })
 
-  it('gives up when the lab stays silent', async () => {
+  it('gives up when the lab stays silent', { tags: 'deep' }, async () => {
     await fake(join(folder, socketName(process.pid, 900)), (socket) => socket.write(hello({})))
     expect(await take()).toEqual({ missing: 'the lab has not sent its state; its process may be suspended' })
   })

@@ -6,7 +6,7 @@ import type { Explanation } from '../../../src/lab/why/explanation.ts'
 import { type ChosenRequest, requestsOfUser } from '../../../src/lab/why/request-choice.ts'
 import { recordOfRun } from '../../../src/lab/why/run-record.ts'
 import { NOTICEABLE_NS, type TimeShare } from '../../../src/lab/why/time-spent.ts'
-import { repetitions } from '../../depth.ts'
+import { deepOnly, repetitions } from '../../depth.ts'
 import { give, withRun } from '../browser-lab/node-runs.ts'
 
 /** A longer wait at a process has a cause. */
@@ -98,14 +98,14 @@ function breaches(request: ChosenRequest, { rows, reason, shares, quotes, faults
   return Object.keys(properties).filter((name) => !properties[name])
 }
 
-it.each(['raft', 'dynamo', 'primary', 'sharded'])('no explanation in %s mode is wrong', { timeout: 600_000 }, async (mode) => {
+it.each(['raft', 'dynamo', ...deepOnly('primary', 'sharded')])('no explanation in %s mode is wrong', { timeout: 600_000 }, async (mode) => {
   await fc.assert(
     fc.asyncProperty(fc.noShrink(plan), async (given) => {
       const explained = await explanationsOf(mode, given)
       expect(explained).toHaveLength(2)
       for (const { request, explanation } of explained) expect(breaches(request, explanation), JSON.stringify(explanation)).toEqual([])
     }),
-    { numRuns: repetitions(6, 60) },
+    { numRuns: repetitions(3, 60) },
   )
 })
 

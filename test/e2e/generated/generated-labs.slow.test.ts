@@ -9,7 +9,7 @@ import { describeFinding, findingsOf, MODES } from './search.ts'
 
 const LIMIT_MS = 180_000
 /** Each seed has another mode. */
-const SEEDS = [...MODES.keys()].slice(0, repetitions(3, MODES.length))
+const SEEDS = [...MODES.keys()].slice(0, repetitions(1, MODES.length))
 const EMPTY: LabPlan = {
   mode: 'raft',
   nodes: 3,
@@ -34,7 +34,7 @@ test('the labs of fixed seeds have every property', { timeout: 2 * LIMIT_MS }, a
   expect((await findingsOf(SEEDS)).map(describeFinding)).toEqual([])
 })
 
-test('the early claims of fixed seeds fail or warn if they are false later', { timeout: LIMIT_MS }, async () => {
+test('the early claims of fixed seeds fail or warn if they are false later', { tags: 'deep', timeout: LIMIT_MS }, async () => {
   expect((await findingsOf(SEEDS, 1, claimPlans)).map(describeFinding)).toEqual([])
 })
 

@@ -69,7 +69,7 @@ async function recount(plan) {
 }
 
 test('a second count agrees with the figures, and sees stale and lost data', { timeout: 3_600_000 }, async () => {
-  const generated = await fc.sample(plans, { numRuns: repetitions(1, 30) })
+  const generated = await fc.sample(plans, { numRuns: repetitions(0, 30) })
   const counts = []
   for (const plan of [{ seed: 1, rate: 50, keys: 20, fault: FAULTS.at(-1) }, ...generated]) counts.push(...(await recount(plan)))
   const sum = (mode, name) => counts.reduce((total, own) => total + (own.configuration.startsWith(mode) ? own[name] : 0), 0)

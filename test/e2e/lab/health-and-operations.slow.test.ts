@@ -117,7 +117,7 @@ describe.concurrent('a health expectation', () => {
       expect(await lab.do('expect not unhealthy within 1500ms')).toMatchObject({ status: 'fail', code: 'expected' })
     }))
 
-  test('on the ribbon or the elections waits for the effect of a fault', ({ expect }) =>
+  test('on the ribbon or the elections waits for the effect of a fault', { tags: 'deep' }, ({ expect }) =>
     withLab('raft', {}, async (lab) => {
       await must(lab, 'mark', 'expect ribbon = healthy within 10s', 'kill leader')
       expect(await lab.do('expect ribbon = healthy within 1ms')).toMatchObject({ status: 'fail', code: 'expected' })
@@ -125,7 +125,8 @@ describe.concurrent('a health expectation', () => {
       expect(await lab.do('expect elections = 0 within 1ms')).toMatchObject({ status: 'fail', code: 'expected' })
       await must(lab, 'heal', 'expect healthy within 20s', 'let t = term', 'kill leader')
       expect(await lab.do('expect term = $t within 1ms')).toMatchObject({ status: 'fail', code: 'expected' })
-    }))
+    }),
+  )
 
   test('says so if no client is on the side that serves', { tags: 'deep' }, ({ expect }) =>
     withLab('raft', {}, async (lab) => {

@@ -1,7 +1,9 @@
 /** Tests health under overload, faults of helpers, quick restarts and changes of members, through the built command. */
+
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
+import { sampled } from '../../depth.ts'
 import { reasonsOf } from '../../harness/reports.mjs'
 import { freshFolder, ROOT, runBuilt } from '../built-cli-runner.ts'
 import { simulatedTable } from '../simulated-table.ts'
@@ -11,7 +13,10 @@ const MUST_FAIL = ['restart-all.md', 'jobs-all-broken.md']
 
 const add = simulatedTable()
 
-describe.each(readdirSync(FIXTURES))('%s', (name) => {
+const FILES = readdirSync(FIXTURES)
+const PASSING = FILES.filter((name) => !MUST_FAIL.includes(name))
+
+describe.each([...MUST_FAIL, ...sampled(5, PASSING)])('%s', (name) => {
   const result = add(readFileSync(join(FIXTURES, name), 'utf8'))
   test('on the simulated computer', async () => {
     const suite = await result()
@@ -113,7 +118,7 @@ export default p.define({ roles: { n1 }, operations: { buy: {} }, ${declared} })
   expect((await runBuilt(['check', join(dir, suite.folder, 'history.jsonl'), '--model', 'available'])).code).toBe(checkCode)
 })
 
-test('a limit on failures does not pass over a request that began late in its wait', async () => {
+test('a limit on failures does not pass over a request that began late in its wait', { tags: 'deep' }, async () => {
   const load = 'load start clients=1 rate=0.5/s mix=put:100; expect acked > 0 within 20s'
   const { code, suite } = await run('mode: raft, nodes: 1', `${load}; disk n1 slow=20s; expect unserved-ops = 0`)
   expect([code, suite.cases[0].commands.at(-1).passed]).toEqual([1, false])

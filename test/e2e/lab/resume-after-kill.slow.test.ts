@@ -1,4 +1,5 @@
 /** Tests that `--resume` accuses nobody of what a killed lab did not record, and still finds a real loss. */
+
 import { execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { appendFileSync, cpSync, readFileSync, realpathSync, rmSync, statSync, writeFileSync } from 'node:fs'
@@ -7,6 +8,7 @@ import { createInterface } from 'node:readline'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { packagePath } from '../../../src/package.ts'
 import { openLabFor } from '../../../src/runner/open-lab.ts'
+import { deepOnly } from '../../depth.ts'
 import { freshFolder, runBuilt } from '../built-cli-runner.ts'
 
 const WAIT = { timeout: 30_000 }
@@ -71,10 +73,7 @@ async function loseData({ history }: Session, flags: readonly string[]): Promise
 
 const RAFT = ['--nodes', '1']
 
-describe.each([
-  ['raft', RAFT],
-  ['dynamo', ['--mode', 'dynamo', '--nodes', '3']],
-])('%s, after kill -9', (_, flags) => {
+describe.each([['raft', RAFT], ...deepOnly(['dynamo', ['--mode', 'dynamo', '--nodes', '3']])])('%s, after kill -9', (_, flags) => {
   it('takes no unrecorded put or del for a loss', async () => {
     const dir = freshFolder()
     const session = await startSession(dir, flags)
@@ -96,22 +95,22 @@ describe.each([
   })
 })
 
-it.each([
-  { isLost: false, note: UNKNOWN },
-  { isLost: true, note: LOSS },
-])('after kill -9 under load, with lost data: $isLost', async ({ isLost, note }) => {
-  const dir = freshFolder()
-  const session = await startSession(dir, RAFT)
-  await session.type('load start rate=200/s keys=2')
-  await session.recorded('"f":"put","key":"k1"')
-  await session.kill()
-  if (isLost) await loseData(session, RAFT)
-  const notes = await notesOfResume(dir)
-  expect(notes).toMatch(note)
-  expect(LOSS.test(notes)).toBe(isLost)
-})
+it.each([...deepOnly({ isLost: false, note: UNKNOWN }), { isLost: true, note: LOSS }])(
+  'after kill -9 under load, with lost data: $isLost',
+  async ({ isLost, note }) => {
+    const dir = freshFolder()
+    const session = await startSession(dir, RAFT)
+    await session.type('load start rate=200/s keys=2')
+    await session.recorded('"f":"put","key":"k1"')
+    await session.kill()
+    if (isLost) await loseData(session, RAFT)
+    const notes = await notesOfResume(dir)
+    expect(notes).toMatch(note)
+    expect(LOSS.test(notes)).toBe(isLost)
+  },
+)
 
-it('reads the keys of a transaction that was not recorded', async () => {
+it('reads the keys of a transaction that was not recorded', { tags: 'deep' }, async () => {
   const dir = freshFolder()
   const session = await startSession(dir, ['--mode', 'sharded'])
   await session.type('begin', 'put a 2', 'put c 1', 'commit')
@@ -121,7 +120,7 @@ it('reads the keys of a transaction that was not recorded', async () => {
   expect(notes).not.toMatch(LOSS)
 })
 
-it('leaves the loss unknown if a killed run has no list of its last writes, as in earlier releases', async () => {
+it('leaves the loss unknown if a killed run has no list of its last writes, as in earlier releases', { tags: 'deep' }, async () => {
   const dir = freshFolder()
   const session = await startSession(dir, RAFT)
   await session.type('put a 2', 'del b')
@@ -151,7 +150,7 @@ describe('after a killed run that has no list of its last writes, in a mode that
     expect(out).toContain('linearizable: unknown')
   })
 
-  it('a stale read of a new key is still a violation', async () => {
+  it('a stale read of a new key is still a violation', { tags: 'deep' }, async () => {
     const { out } = await checkAfterResume(['set reads=any', 'partition n3 | rest', 'put d 1 timeout=30s', 'get d via=n3'])
     expect(out).toContain('linearizable: invalid')
   })

@@ -1,6 +1,8 @@
 /** Suspends `splitbrain run` in the middle of a block, with and without warning. */
+
 import { expect, test } from 'vitest'
 import { exit } from '../../../src/util/exit-code-table.ts'
+import { deepOnly } from '../../depth.ts'
 import { runStalled, STALL_KEY, UNANSWERED_KEY } from './stalled-lab.ts'
 
 /** The suspension outlasts both the lab's limit and the timeout of its read. */
@@ -18,8 +20,10 @@ async function runSuspended(signal: NodeJS.Signals, steps: readonly string[], fl
 
 test.concurrent.for([
   ['ctrl-Z uses up neither a timeout nor the limit', 'SIGTSTP', [...SLOW_READ, '=none'], exit.passed],
-  ['a wrong answer still fails after ctrl-Z', 'SIGTSTP', [...SLOW_READ, '=Bergen'], exit.failed],
-  ['a pause without warning uses up neither', 'SIGSTOP', [...SLOW_READ, '=none', 'wait 2s'], exit.passed],
+  ...deepOnly(
+    ['a wrong answer still fails after ctrl-Z', 'SIGTSTP', [...SLOW_READ, '=Bergen'], exit.failed],
+    ['a pause without warning uses up neither', 'SIGSTOP', [...SLOW_READ, '=none', 'wait 2s'], exit.passed],
+  ),
 ] as const)('%s', async ([, signal, steps, expected]) => {
   const { exitCode, out } = await runSuspended(signal, steps)
   expect(exitCode, out).toBe(expected)
@@ -34,7 +38,7 @@ test.concurrent.for([
     [SLOW_LINK, `get ${UNANSWERED_KEY} timeout=8s`, '=none'],
     exit.unknown,
   ],
-] as const)('in real time, %s', async ([, signal, steps, expected]) => {
+] as const)('in real time, %s', { tags: 'deep' }, async ([, signal, steps, expected]) => {
   const { exitCode, out } = await runSuspended(signal, steps, ['--real-time'])
   expect(exitCode, out).toBe(expected)
 })

@@ -92,7 +92,7 @@ it('gives no point for a run that waits at a task of the last step', async () =>
   expect(csvParse(out).map(({ points }) => points)).toEqual(['0'])
 })
 
-it('finds the marks of an earlier release for a student who is now named after a folder', async () => {
+it('finds the marks of an earlier release for a student who is now named after a folder', { tags: 'deep' }, async () => {
   const stored = ofRelease('stored/challenge-marks.csv')
   const dir = papers({ 'level.md': ofRelease('level.md'), 'class/ada/attack.md': ofRelease('stored/attack.md'), 'marks.csv': stored })
   const { out } = await runBuilt('mark class --key level.md --csv marks.csv --totals -'.split(' '), '', dir)

@@ -1,4 +1,5 @@
 /** A teacher's way with a challenge, through the built command: `new`, `run`, `page` and `mark`. */
+
 import { once } from 'node:events'
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
@@ -7,8 +8,9 @@ import { beforeAll, expect, it, vi } from 'vitest'
 import { linkOf } from '../../../src/browser-lab/run/link.ts'
 import { readAnswerKey } from '../../../src/marking/answer-key.ts'
 import { replaySimulatedAttacks } from '../../../src/simulated-lab/thread-pool.ts'
+import { deepOnly } from '../../depth.ts'
 import { start } from '../../start.ts'
-import { COMMAND, freshFolder, runBuilt } from '../built-cli-runner.ts'
+import { COMMAND, freshFolder, refusal, runBuilt } from '../built-cli-runner.ts'
 import { withChallenge } from '../course/challenge-student.ts'
 
 vi.setConfig({ testTimeout: 180_000, hookTimeout: 180_000 })
@@ -64,7 +66,7 @@ beforeAll(async () => {
   saved = readFileSync(join(dir, 'saved.md'), 'utf8')
 })
 
-it('starts a challenge that passes a strict run', async () => {
+it('starts a challenge that passes a strict run', { tags: 'deep' }, async () => {
   expect(await runBuilt(['run', '--strict', 'level.md'], '', classOf({}))).toMatchObject({ code: 0, err: '' })
 })
 
@@ -120,7 +122,7 @@ it("gives nothing for a repair that stops only the student's attack", async () =
   expect(of('ada')[1].failed).toContain('known attack')
 })
 
-it('judges one repair, alike in a link and a saved lab, and counts the tries', async () => {
+it('judges one repair, alike in a link and a saved lab, and counts the tries', { tags: 'deep' }, async () => {
   const [curious, guesses] = [
     [...SOLVED, 'set r=3'],
     [...WIN, 'set r=3', 'set w=1', 'set r=3', 'set r=2'],
@@ -145,7 +147,7 @@ it('judges one repair, alike in a link and a saved lab, and counts the tries', a
   })
 })
 
-it('tells the teacher who asked for the solution', async () => {
+it('tells the teacher who asked for the solution', { tags: 'deep' }, async () => {
   const dir = classOf({ 'link.txt': url(['solution', ...WIN]), 'own.txt': url(WIN) })
   await withChallenge(join(dir, 'level.md'), ({ type }) => type('solution', ...WIN, `save ${join(dir, 'class', 'lab.md')}`))
   const { points, of } = await mark(dir)
@@ -153,7 +155,7 @@ it('tells the teacher who asked for the solution', async () => {
   expect(['lab', 'link', 'own'].map((student) => of(student)[0].runs.includes('solution'))).toEqual([true, true, false])
 })
 
-it('gives no mark for what it cannot replay, and continues the table with --lesson', async () => {
+it('gives no mark for what it cannot replay, and continues the table with --lesson', { tags: 'deep' }, async () => {
   const dir = classOf({
     'cut.txt': url(SOLVED).slice(0, -5),
     'bare.txt': 'https://example.org/#lesson=level',
@@ -168,7 +170,7 @@ it('gives no mark for what it cannot replay, and continues the table with --less
   expect((await mark(dir, '--lesson', 'week2/level')).points).toEqual({ ...points, other: '21' })
 })
 
-it('gives no points for an undecided goal', async () => {
+it('gives no points for an undecided goal', { tags: 'deep' }, async () => {
   const level = key.replace('> put door open w=3', '> wait 1s').replace('\nopen\n', '\n')
   expect((await mark(classOf({ 'ada.txt': url(['heal']) }, level))).points).toEqual({ ada: '00' })
 })
@@ -184,12 +186,12 @@ it('stops at the limit on the work, and keeps what was won before', async () => 
   expect(result).toMatchObject({ attack: { passed: true }, repair: { passed: null } })
 })
 
-it('marks shards', async () => {
+it('marks shards', { tags: 'deep' }, async () => {
   const { points } = await mark(classOf({ 'ada.txt': url(WIN), 'bob.txt': url(WIN) }), '--shard', '2/2')
   expect(points).toEqual({ bob: '20' })
 })
 
-it('leaves no folder and no false mark after ctrl-C', async () => {
+it('leaves no folder and no false mark after ctrl-C', { tags: 'deep' }, async () => {
   const [cwd, TMPDIR] = [classOf({ 'ada.txt': url(WIN), 'bob.txt': url(ENDLESS) }), freshFolder()]
   const child = start(process.execPath, [COMMAND, ...MARK], { cwd, env: { ...process.env, TMPDIR } })
   await once(child.stdout, 'data')
@@ -201,21 +203,23 @@ it('leaves no folder and no false mark after ctrl-C', async () => {
 })
 
 it.each([
-  ['loses', () => key.replace('get door via=n3', 'get door via=n1')],
-  ['has a wrong repair', () => key.replace('reset r=2', 'reset r=3')],
-  ['is a handout', () => page.files['labs/level.md']],
-])('refuses a key that %s', async (_, level) => {
-  const { code, dir } = await runBuilt(MARK, '', classOf({ 'ada.md': saved }, level()))
-  expect([code, existsSync(join(dir, 'marks.csv'))]).toEqual([2, false])
+  ['loses', () => key.replace('get door via=n3', 'get door via=n1'), 'no win'],
+  ...deepOnly(['has a wrong repair', () => key.replace('reset r=2', 'reset r=3'), 'its own repair']),
+  ['is a handout', () => page.files['labs/level.md'], 'no move'],
+])('refuses a key that %s', async (_, level, cause) => {
+  const result = await runBuilt(MARK, '', classOf({ 'ada.md': saved }, level()))
+  expect(result).toMatchObject(refusal(cause))
+  expect(existsSync(join(result.dir, 'marks.csv'))).toBe(false)
 })
 
 it.each([
-  ['loses', () => key.replace('get door via=n3', 'get door via=n1'), 2],
-  ['has a wrong repair', () => key.replace('reset r=2', 'reset r=3'), 2],
-  ['is a handout', () => page.files['labs/level.md'], 0],
+  ['loses', () => key.replace('get door via=n3', 'get door via=n1'), refusal('no win')],
+  ...deepOnly(['has a wrong repair', () => key.replace('reset r=2', 'reset r=3'), refusal('its own repair')]),
+  ['is a handout', () => page.files['labs/level.md'], { code: 0 }],
 ])('packs a challenge unless its own solution fails: one that %s', async (_, level, wanted) => {
-  const { code, dir } = await runBuilt(['page', 'level.md', '--blank'], '', classOf({}, level()))
-  expect([code, existsSync(join(dir, 'splitbrain.html'))]).toEqual([wanted, wanted === 0])
+  const result = await runBuilt(['page', 'level.md', '--blank'], '', classOf({}, level()))
+  expect(result).toMatchObject(wanted)
+  expect(existsSync(join(result.dir, 'splitbrain.html'))).toBe(wanted.code === 0)
 })
 
 it.each([

@@ -1,8 +1,10 @@
 /** An undecided check never gives a plain 0, and `mark` refuses a key that gives its points for no work. */
+
 import { readFileSync } from 'node:fs'
 import { expect, test, vi } from 'vitest'
+import { deepOnly } from '../../depth.ts'
 import { fence, keyText, papers } from '../../marking/submission-fixtures.ts'
-import { runBuilt } from '../built-cli-runner.ts'
+import { refusal, runBuilt } from '../built-cli-runner.ts'
 
 vi.setConfig({ testTimeout: 120_000 })
 
@@ -22,7 +24,7 @@ async function mark(files: Record<string, string>, key = 'key.md') {
   return { code, marks, rows: table.map((cells) => cells.slice(0, 3).join(' ')), err }
 }
 
-test('a final check that had nothing to judge, and a warning about an own command, cost no points', async () => {
+test('a final check that had nothing to judge, and a warning about an own command, cost no points', { tags: 'deep' }, async () => {
   const FAILS = 'fail * OR unknown *'
   const { code, marks } = await mark({
     'key.md': keyOf(todo('> kill n1 n2') + check('> expect unhealthy')),
@@ -45,13 +47,13 @@ test('an undecided check leaves the row to the teacher, unless the points are lo
   expect(code).toBe(3)
 })
 
-test('a final check that cannot read the data leaves the row to the teacher', async () => {
+test('a final check that cannot read the data leaves the row to the teacher', { tags: 'deep' }, async () => {
   const key = keyOf(fence('lab', '> put a 1') + todo('> kill all') + check('> expect failed = 3'))
   const { marks, err } = await mark({ 'key.md': key, 'class/ada.md': todo('> wipe all') })
   expect([marks, err]).toEqual([{ ada: ['', 'not marked'] }, expect.stringContaining('nothing-lost')])
 })
 
-test('a write that is lost before a reset costs only the task on that cluster', async () => {
+test('a write that is lost before a reset costs only the task on that cluster', { tags: 'deep' }, async () => {
   const next = fence('lab todo next', '> put b 1')
   const rest = check('> expect faults = 1') + fence('lab', '> reset') + next + fence('lab check next', '> get b', '1')
   const { rows } = await mark({
@@ -61,7 +63,7 @@ test('a write that is lost before a reset costs only the task on that cluster', 
   expect(rows).toEqual(['ada it 0', 'ada next 1'])
 })
 
-test('a rule that the task breaks costs no points', async () => {
+test('a rule that the task breaks costs no points', { tags: 'deep' }, async () => {
   const lose = todo('> powercut all lose-all', '> recover')
   const body = fence('lab', '> put a 1') + lose + check('> get a', 'none')
   const { rows } = await mark({ 'key.md': keyOf(body, 'sync: never', 'checks: none', 'seed: 1'), 'class/ada.md': lose })
@@ -69,14 +71,14 @@ test('a rule that the task breaks costs no points', async () => {
 })
 
 test.each([
-  ['lacks a $', fence('lab', '> let old = leader') + todo('> kill leader') + check('> expect leader != old within 5s')],
-  ['holds before the task', todo('> kill leader') + check('> expect leaders = 1 within 5s')],
-  ['reads what the key has written', fence('lab', '> put a 1') + todo('> put a 1') + check('> get a', '1')],
-])('a key whose check %s is refused', async (_, body) => {
-  expect(await mark({ 'key.md': keyOf(body), 'class/bob.md': todo('> status') })).toMatchObject({ code: 2, rows: [] })
+  ['lacks a $', fence('lab', '> let old = leader') + todo('> kill leader') + check('> expect leader != old within 5s'), 'cannot fail'],
+  ['holds before the task', todo('> kill leader') + check('> expect leaders = 1 within 5s'), 'left undone'],
+  ...deepOnly(['reads what the key has written', fence('lab', '> put a 1') + todo('> put a 1') + check('> get a', '1'), 'left undone']),
+])('a key whose check %s is refused', async (_, body, cause) => {
+  expect(await mark({ 'key.md': keyOf(body), 'class/bob.md': todo('> status') })).toMatchObject({ ...refusal(cause), rows: [] })
 })
 
-test('no autograder is made from such a key', async () => {
+test('no autograder is made from such a key', { tags: 'deep' }, async () => {
   const folder = papers({ 'key.md': keyOf(todo('> kill leader') + check('> expect leaders = 1 within 5s')) })
   expect(await runBuilt(['new', '--autograder', 'key.md'], '', folder)).toMatchObject({ code: 2, err: expect.stringContaining('key.md:') })
 })
@@ -87,12 +89,12 @@ test('a key that its own solution violates is refused', async () => {
   expect([code, err]).toEqual([2, expect.stringContaining('nothing-lost')])
 })
 
-test.each([
-  ['that its starter code passes', '', 'skeleton.ts'],
-  ['whose stage has no check', 'checks: []', '"store"'],
-])('a programming exercise %s is refused', async (_, checks, named) => {
-  const skeleton = readFileSync('test/fixtures/releases/dcac2db1/register.js', 'utf8')
-  const rules = `export const stages = [{ name: 'store', points: 2, seeds: 2, rules: { faults: { crash: false }, ${checks} } }]`
-  const { code, err } = await mark({ 'key/rules.ts': rules, 'key/skeleton.ts': skeleton, 'class/ada.ts': skeleton }, 'key')
-  expect([code, err]).toEqual([2, expect.stringContaining(named)])
-})
+test.each([['that its starter code passes', '', 'skeleton.ts'], ...deepOnly(['whose stage has no check', 'checks: []', '"store"'])])(
+  'a programming exercise %s is refused',
+  async (_, checks, named) => {
+    const skeleton = readFileSync('test/fixtures/releases/dcac2db1/register.js', 'utf8')
+    const rules = `export const stages = [{ name: 'store', points: 2, seeds: 2, rules: { faults: { crash: false }, ${checks} } }]`
+    const { code, err } = await mark({ 'key/rules.ts': rules, 'key/skeleton.ts': skeleton, 'class/ada.ts': skeleton }, 'key')
+    expect([code, err]).toEqual([2, expect.stringContaining(named)])
+  },
+)

@@ -1,9 +1,11 @@
 /** Marks classes whose tables, totals and links are from version 0.7.0, after what teachers, students and mail programs do to them. */
+
 import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { csvParse } from 'd3-dsv'
 import { describe, expect, test, vi } from 'vitest'
-import { freshFolder, runBuilt } from '../built-cli-runner.ts'
+import { deepOnly } from '../../depth.ts'
+import { freshFolder, refusal, runBuilt } from '../built-cli-runner.ts'
 
 vi.setConfig({ testTimeout: 120_000 })
 
@@ -41,7 +43,7 @@ test('edited totals stay, and the late work is in the table', async () => {
 })
 
 describe('labs without a key in this run', () => {
-  test('are not in the file for a platform', async () => {
+  test('are not in the file for a platform', { tags: 'deep' }, async () => {
     const { mark, read } = week('second-week')
     const { warnings } = await mark('--key one-key --totals-for canvas')
     // Both links are from 0.7.0. The first has no repair, which earns nothing in any version.
@@ -50,29 +52,30 @@ describe('labs without a key in this run', () => {
     expect(naming(warnings, 'hatch', 'vault')).toHaveLength(1)
   })
 
-  test('are named in every run whose totals count them', async () => {
+  test('are named in every run whose totals count them', { tags: 'deep' }, async () => {
     const { mark, totals } = week('withdrawn-key')
     for (const _ of [1, 2]) expect(naming((await mark('--key two-keys/vault.md')).warnings, 'hatch')).toHaveLength(1)
     expect(totals()[INES]).toBe('5')
   })
 })
 
-test.each([
-  ['copied-row', 'one-key', 'safe', '4'],
-  ['by-mail', 'two-keys', 'hatch', '9'],
-])("the teacher's row counts in %s, and the excess is named", async (name, keys, lab, total) => {
-  const { mark, totals } = week(name)
-  const { warnings } = await mark(`--key ${keys}`)
-  expect([totals()[INES], naming(warnings, INES, lab).length]).toEqual([total, 1])
-})
+test.each([['copied-row', 'one-key', 'safe', '4'], ...deepOnly(['by-mail', 'two-keys', 'hatch', '9'])])(
+  "the teacher's row counts in %s, and the excess is named",
+  async (name, keys, lab, total) => {
+    const { mark, totals } = week(name)
+    const { warnings } = await mark(`--key ${keys}`)
+    expect([totals()[INES], naming(warnings, INES, lab).length]).toEqual([total, 1])
+  },
+)
 
 describe("a platform's id", () => {
   test('is refused for the other platform, before any file is written', async () => {
     const { mark, has } = week('groups')
-    expect([(await mark('--key one-key --totals-for canvas')).code, has('marks.csv'), has('totals.csv')]).toEqual([2, false, false])
+    expect(await mark('--key one-key --totals-for canvas')).toMatchObject(refusal('--totals-for moodle'))
+    expect([has('marks.csv'), has('totals.csv')]).toEqual([false, false])
   })
 
-  test('is not used for two names, and comes with the warning about groups', async () => {
+  test('is not used for two names, and comes with the warning about groups', { tags: 'deep' }, async () => {
     const { mark, read } = week('two-names')
     const { warnings } = await mark('--key one-key --totals-for moodle')
     expect(csvParse(read('totals.csv')).map(({ Identifier }) => Identifier)).toEqual(['Participant 4109'])
@@ -80,13 +83,13 @@ describe("a platform's id", () => {
   })
 })
 
-describe('a link that a mail program has encoded', () => {
+describe('a link that a mail program has encoded', { tags: 'deep' }, () => {
   test('is read', async () => {
     const { mark, totals } = week('encoded')
     expect([(await mark('--key two-keys')).code, totals()]).toEqual([0, { ines: '6', kai: '6' }])
   })
 
-  test('gets a warning if the encoding is not known', async () => {
+  test('gets a warning if the encoding is not known', { tags: 'deep' }, async () => {
     const { mark, edit } = week('encoded')
     edit('class/ines/links.txt', (text) => text.replace(/^.*safelinks.*$/m, (link) => link.replaceAll('%', '-')))
     const { warnings } = await mark('--key two-keys')
@@ -97,7 +100,7 @@ describe('a link that a mail program has encoded', () => {
 describe('the rows of a replaced PDF', () => {
   const rowsOfHatch = (table: string): number => csvParse(table).filter((row) => row.splitbrain_lab === 'hatch').length
 
-  test('go with it', async () => {
+  test('go with it', { tags: 'deep' }, async () => {
     const { mark, read, totals } = week('after-a-pdf')
     const { code, warnings } = await mark('--key two-keys')
     expect([code, totals()[INES], rowsOfHatch(read('marks.csv')), naming(warnings, INES, 'hatch').length]).toEqual([0, '3', 0, 1])
@@ -114,14 +117,14 @@ describe('the rows of a replaced PDF', () => {
   })
 })
 
-test("the address bar's link gets the advice to ask for another, and not to rename the lesson", async () => {
+test("the address bar's link gets the advice to ask for another, and not to rename the lesson", { tags: 'deep' }, async () => {
   const { mark, read } = week('address-bar')
   await mark('--key one-key --key clients/retries-once')
   const { failed } = csvParse(read('marks.csv')).find(({ block }) => block === 'lesson') ?? {}
   expect([failed?.includes('"Hand in"'), failed?.includes('--lesson')]).toEqual([true, false])
 })
 
-test.each(['dynamo/cap', 'challenges/stale-seat'])(
+test.each(['dynamo/cap', ...deepOnly('challenges/stale-seat')])(
   "the address bar's link of %s gets that advice in a student's folder too",
   async (lab) => {
     const cwd = freshFolder()

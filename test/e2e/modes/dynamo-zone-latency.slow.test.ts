@@ -154,7 +154,7 @@ const CONTINENTS: Layout = {
   sync: 'always',
 }
 const LOCAL_QUORUMS: Layout = { ...CONTINENTS, n: 6, r: 'local', w: 'local', sync: 'never' }
-const allLayouts = [CONTINENTS, LOCAL_QUORUMS, ...(await fc.sample(fc.noBias(layouts), { numRuns: repetitions(6, 100) }))]
+const allLayouts = [CONTINENTS, LOCAL_QUORUMS, ...(await fc.sample(fc.noBias(layouts), { numRuns: repetitions(1, 100) }))]
 const measurements = allLayouts.map(measure)
 const [measureContinents] = measurements
 

@@ -50,11 +50,20 @@ test('a stale read in another zone is blamed on the local quorums', async () => 
 const runSim = (...settings: string[]) =>
   runBuilt(['sim', '--mode', 'dynamo', '--seeds', '7032', ...settings.flatMap((one) => ['--set', one])])
 
-test('the simulator runs a seed with zones and local quorums', async () => {
-  const { code, out } = await runSim('zones=continents', 'r=local', 'w=local')
-  expect(code, out).toBe(0)
-}, 120_000)
+test(
+  'the simulator runs a seed with zones and local quorums',
+  { tags: 'deep' },
+  async () => {
+    const { code, out } = await runSim('zones=continents', 'r=local', 'w=local')
+    expect(code, out).toBe(0)
+  },
+  120_000,
+)
 
-test.for([['r=local'], ['zones=3', 'r=2'], ['zones=one']])('the simulator refuses %s %s', async (settings) => {
-  expect((await runSim(...settings)).code).toBe(2)
+test.for([
+  ['r=local', 'has no zones'],
+  ['zones=3 r=2', 'only be set to local'],
+  ['zones=one', 'only one zone'],
+])('the simulator refuses %s', async ([settings, cause]) => {
+  expect(await runSim(...settings.split(' '))).toMatchObject({ code: 2, out: expect.stringContaining(cause) })
 })

@@ -144,7 +144,7 @@ const layouts = fc.integer({ min: 2, max: 4 }).chain((zones) =>
     nodeZones: fc.array(fc.nat(zones - 1), { minLength: 2, maxLength: 7 }),
   }),
 )
-const generated = (await fc.sample(fc.noBias(layouts), { numRuns: repetitions(4, 39) })).map(
+const generated = (await fc.sample(fc.noBias(layouts), { numRuns: repetitions(1, 39) })).map(
   (layout, at): Layout => ({ ...layout, reads: at % 2 === 0 ? 'index' : 'lease', sync: 'never' }),
 )
 const CONTINENTS: Layout = { delaysMs: [[], [40], [110, 80]], nodeZones: [0, 1, 2], reads: 'index', sync: 'always' }

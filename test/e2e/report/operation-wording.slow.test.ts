@@ -104,7 +104,7 @@ async function reportOfLab(front: string[], commands: string[]): Promise<string>
 }
 
 describe('a diagram', () => {
-  it('shows the calls of object roles, and tells an empty read from a write', async () => {
+  it('shows the calls of object roles, and tells an empty read from a write', { tags: 'deep' }, async () => {
     const mode = join(ROOT, 'test/fixtures/releases/67645a7a/register.js')
     const text = await reportOfLab([`mode: ${mode}`], ['get x', 'put x 1'])
     expect(internalForms(text)).toEqual([])
@@ -122,7 +122,7 @@ describe('a diagram', () => {
     expect(internalForms(text)).toEqual([])
   })
 
-  it("names the parts of PBFT's view change by their message", async () => {
+  it("names the parts of PBFT's view change by their message", { tags: 'deep' }, async () => {
     const commands = ['load start rate=30/s', 'wait 1s', 'load stop', 'kill n1', 'put a 2 timeout=10s', 'why']
     const text = await reportOfLab(['mode: pbft', 'nodes: 4'], commands)
     expect(text).toMatch(/receives (?:view-change|new-view) \(2 of \d+\)/)
@@ -138,7 +138,7 @@ describe('a search', () => {
     return [out, visibleText(join(dir, 'page.html')), readFileSync(join(dir, 'found', 'run.schedule'), 'utf8')].join('\n')
   }
 
-  it('tells the answer of a write from that of an empty read', async () => {
+  it('tells the answer of a write from that of an empty read', { tags: 'deep' }, async () => {
     const { dir } = await runBuilt(['new', '--protocol', 'mine.ts'])
     const protocol = ['--mode', join(dir, 'mine.ts'), '--bug', 'answer-early']
     const savedByRelease = join(ROOT, 'test/fixtures/releases/67645a7a/stored/forgets.schedule')

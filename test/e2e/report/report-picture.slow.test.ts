@@ -109,7 +109,7 @@ describeInChromium("the report's picture", (visit) => {
     await visit(url, look, STILL)
   })
 
-  it('shares its cursor with the timeline and the first diagram', async () => {
+  it('shares its cursor with the timeline and the first diagram', { tags: 'deep' }, async () => {
     const look = async (page: Page): Promise<void> => {
       const slider = page.locator('#player [type=range]')
       const { left, width } = JSON.parse((await page.locator('[data-axis]').getAttribute('data-axis')) ?? '')
@@ -129,7 +129,7 @@ describeInChromium("the report's picture", (visit) => {
   it.each([
     ['light', 1280],
     ['dark', 360],
-  ] as const)('is read-only and accessible in %s at %i px', async (colorScheme, width) => {
+  ] as const)('is read-only and accessible in %s at %i px', { tags: 'deep' }, async (colorScheme, width) => {
     const look = async (page: Page): Promise<void> => {
       await page.locator('#player [data-node=n1] [role=button]').press('Enter')
       expect(await page.locator('#player .bubble').textContent()).toContain(MARKUP.slice(0, 8))

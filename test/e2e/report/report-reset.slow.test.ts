@@ -42,7 +42,7 @@ test.each([
   expect(toneOf(readFileSync(join(dir, '.splitbrain/latest/report.html'), 'utf8'))).toBe(tone)
 })
 
-test("a bundled lab's page links to its earlier cluster, and its command has the lab's name", async () => {
+test("a bundled lab's page links to its earlier cluster, and its command has the lab's name", { tags: 'deep' }, async () => {
   const dir = freshFolder()
   const { code } = await runBuilt(['run', 'borg/runs-twice', '--simulated', '--seed', '1', '--report', 'out'], '', dir)
   const page = readFileSync(join(dir, 'out', 'runs-twice-borg.html'), 'utf8')

@@ -112,7 +112,7 @@ describe.each([
   const answer = (value: number): string => fence('lab todo write', `> put x ${value}`)
   const classFolder = (): string => papers({ 'key.md': keyText(answer(1) + check, frontMatter), 'in/ada.md': answer(2) })
 
-  test('adds its column behind those of an existing table, whose rows stay', async () => {
+  test('adds its column behind those of an existing table, whose rows stay', { tags: 'deep' }, async () => {
     const dir = classFolder()
     const head = 'student,block,points,of,failed,prediction,seed,result,runs,work,handin,splitbrain_version,note'
     const earlier = 'bob,write,1,1,,,5,same,5: 1,w1,1,0.3.0,good'

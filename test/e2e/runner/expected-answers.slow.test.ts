@@ -24,10 +24,14 @@ test.concurrent('an outdated sentence fails, and --update writes facts in its pl
   expect(after).toEqual([...lines.with(2, 'ok *'), '> cas a 5 6 timeout=20s', 'fail conflict', '> wake n1'])
 })
 
-test.concurrent.each(['kill leader', 'kill leadr', 'kil leader'])('--update keeps "%s", which lacks its prompt', async (line) => {
-  const lines = ['> put a 1 timeout=20s', line]
-  expect(await runLab(lines, '--update')).toMatchObject({ code: 1, after: lines })
-})
+test.concurrent.each(['kill leader', 'kill leadr', 'kil leader'])(
+  '--update keeps "%s", which lacks its prompt',
+  { tags: 'deep' },
+  async (line) => {
+    const lines = ['> put a 1 timeout=20s', line]
+    expect(await runLab(lines, '--update')).toMatchObject({ code: 1, after: lines })
+  },
+)
 
 test.concurrent('save writes a status and a code, and the saved lab passes', async () => {
   const input = 'put a "x OR y" timeout=20s\nget a timeout=20s\ncas a 1 2 timeout=20s\nsave a.md\n'

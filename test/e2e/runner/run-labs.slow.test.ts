@@ -52,7 +52,7 @@ test('a lab stops at its first failure, skips later blocks and still runs checke
   for (const file of ['events.jsonl', 'history.jsonl']) expect(existsSync(join(stopped.folder ?? '', file))).toBe(true)
 })
 
-test('a check block uses the counts and commands of its todo block, not its own', async () => {
+test('a check block uses the counts and commands of its todo block, not its own', { tags: 'deep' }, async () => {
   const todo = (lines: string[]): string =>
     labText(
       block('Do', lines, 'lab todo crash') +
@@ -114,7 +114,7 @@ test('the time limit exits with 124 without failing the block; ctrl-C exits with
   expect(exitOfRun(stopped.run)).toBe(130)
 })
 
-test('the time limit covers only the blocks: settling afterwards may take longer', async () => {
+test('the time limit covers only the blocks: settling afterwards may take longer', { tags: 'deep' }, async () => {
   const steps = [PUT, '> always failed = 0 within 60s', '> sleep n1 for=7s']
   const ran = await run({ 'a.md': labText(block('It wakes by itself', steps), 'limit: 7s', 'checks: none') })
   expect(ran.suite()).toMatchObject({ cut: 'none', checks: [{ name: 'always failed = 0 within 60s', verdict: 'valid' }] })
@@ -132,7 +132,7 @@ test('ctrl-C also aborts the final checks', async () => {
   expect(exitOfRun(ran.run)).toBe(130)
 })
 
-test('a time limit reached during a cluster reset is reported as a time limit', async () => {
+test('a time limit reached during a cluster reset is reported as a time limit', { tags: 'deep' }, async () => {
   const resets = Array.from({ length: 100 }, () => '> reset')
   const ran = await run({ 'a.md': labText(block('Nothing but resets', resets), 'limit: 5s') })
   expect(ran.suite()).toMatchObject({ cut: 'time-limit', cases: [{ status: 'skipped' }], checks: [] })
@@ -233,7 +233,9 @@ test('update rewrites all mismatched answers in one run, and leaves assertions u
   expect(readFileSync(join(wrong.folder, 'b.md'), 'utf8')).toContain('> expect failed = 1 within 10ms\n```')
 })
 
-test('a lab that runs itself is refused, also indirectly and after a reset; running another lab twice is allowed', async () => {
+test('a lab that runs itself is refused, also indirectly and after a reset; running another lab twice is allowed', {
+  tags: 'deep',
+}, async () => {
   const folder = freshFolder()
   const asks = (heading: string, ...names: string[]): string =>
     labText(block(heading, ['> reset', ...names.map((name) => `> run ${join(folder, name)}`)]), 'checks: none')

@@ -31,7 +31,7 @@ it('a download of Raft and one of Dynamo pass', { timeout: 300_000 }, async () =
   expect(described(await failuresOf(['raft', 'dynamo'], 'page', 1, 1))).toBe('')
 })
 
-it('a session from a pipe passes with other leaders', { timeout: 120_000 }, async () => {
+it('a session from a pipe passes with other leaders', { tags: 'deep', timeout: 120_000 }, async () => {
   const folder = freshFolder()
   const lines = [
     'wait 2s',
@@ -51,7 +51,7 @@ it('a session from a pipe passes with other leaders', { timeout: 120_000 }, asyn
   expect(await runBuilt(['run', 's.md', '--simulated', '--seed', '2', '--repeat', '3'], '', folder)).toMatchObject({ code: 0 })
 })
 
-it('a session may name a node that a partition has cost its role', { timeout: 120_000 }, async () => {
+it('a session may name a node that a partition has cost its role', { tags: 'deep', timeout: 120_000 }, async () => {
   const folder = freshFolder()
   const lines = ['wait 1s', 'partition n3 n4 | n1 n2', 'wait 3s', 'put a 1', 'kill n3', 'save s.md']
   await runBuilt(['--mode', 'primary', '--nodes', '4', '--simulated', '--seed', '1'], lines.join('\n'), folder)
@@ -59,7 +59,7 @@ it('a session may name a node that a partition has cost its role', { timeout: 12
   expect(await runBuilt(['run', 's.md', '--simulated'], '', folder)).toMatchObject({ code: 0 })
 })
 
-it('a check without a verdict is not expected again', { timeout: 120_000 }, async () => {
+it('a check without a verdict is not expected again', { tags: 'deep', timeout: 120_000 }, async () => {
   const folder = freshFolder()
   const lines = ['load start', 'wait 1s', 'kill n1 n2', 'wait 1s', 'check', 'save s.md']
   const { out } = await runBuilt(['--simulated', '--seed', '1', '--nodes', '3'], lines.join('\n'), folder)

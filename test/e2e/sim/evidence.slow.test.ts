@@ -1,7 +1,9 @@
 /** Tests through the built command that `sim` and `explore` say what they did not judge, and that `sim` judges lasting refusals. */
+
 import { cpSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
+import { deepOnly, sampled } from '../../depth.ts'
 import { freshFolder, ROOT, runBuilt } from '../built-cli-runner.ts'
 
 const LONG = { timeout: 300_000 }
@@ -20,7 +22,7 @@ describe('a refusal that lasts', LONG, () => {
     ['a cas', './refusals.js', 'keeps-locks'],
   ]
 
-  test.each(BUGS)('breaks recovers for %s in a saved schedule, but not under the earlier rules', async (_, __, bug) => {
+  test.each(sampled(2, BUGS))('breaks recovers for %s in a saved schedule, but not under the earlier rules', async (_, __, bug) => {
     const saved = readFileSync(join(folder, `${bug}.schedule`), 'utf8')
     expect(await run(`sim --schedule ${bug}.schedule`)).toMatchObject({ code: 1, out: expect.stringContaining('recovers') })
     writeFileSync(join(folder, 'earlier.schedule'), saved.replace('livenessRules 4', 'livenessRules 3'))
@@ -35,7 +37,7 @@ describe('a refusal that lasts', LONG, () => {
     expect((await run(`sim --schedule found-${bug}.schedule`)).code).toBe(1)
   })
 
-  test.each(['./busy.ts', './refusals.js'])('is an answer in %s without its bug', async (mode) => {
+  test.each(['./refusals.js', ...deepOnly('./busy.ts')])('is an answer in %s without its bug', async (mode) => {
     expect(await report(`sim --mode ${mode} --seeds 1..30 --jobs 1`)).toMatchObject({ code: 0, valid: 30 })
   })
 })
@@ -52,7 +54,7 @@ describe('the summary of sim', LONG, () => {
     expect(await report('sim --mode ./abd.ts --seeds 1..2 --jobs 1')).not.toHaveProperty('notChecked')
   })
 
-  test('gives the reason of an undecided seed', async () => {
+  test('gives the reason of an undecided seed', { tags: 'deep' }, async () => {
     const { code, unknown, whyUnknown, text } = await report('sim --mode ./many-orders.js --seeds 1')
     expect([code, unknown]).toEqual([4, [1]])
     expect(whyUnknown).toEqual([{ seed: 1, why: expect.stringMatching(/\w/), isRefusal: false }])
@@ -61,14 +63,14 @@ describe('the summary of sim', LONG, () => {
 })
 
 describe('explore', LONG, () => {
-  test.each([
-    ['', 0, 'states'],
-    [' --depth 50 --time 1s', 4, 'time'],
-  ])('with the flags "%s" ends with %i, and begins by saying that it is incomplete', async (flags, code, limit) => {
-    const result = await report(`explore --mode ./abd.ts --bug no-write-back${flags}`)
-    expect(result).toMatchObject({ code, complete: false, incomplete: { limit, why: expect.stringContaining('chaos') } })
-    expect(result.text.split('\n').find((line: string) => !/^[\d,]+ states/.test(line))).toBe(result.incomplete.why)
-  })
+  test.each([...deepOnly(['', 0, 'states']), [' --depth 50 --time 1s', 4, 'time']])(
+    'with the flags "%s" ends with %i, and begins by saying that it is incomplete',
+    async (flags, code, limit) => {
+      const result = await report(`explore --mode ./abd.ts --bug no-write-back${flags}`)
+      expect(result).toMatchObject({ code, complete: false, incomplete: { limit, why: expect.stringContaining('chaos') } })
+      expect(result.text.split('\n').find((line: string) => !/^[\d,]+ states/.test(line))).toBe(result.incomplete.why)
+    },
+  )
 
   test.each([
     ['--depth 4', { code: 0, status: 'passed' }],

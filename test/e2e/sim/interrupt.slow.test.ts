@@ -30,7 +30,7 @@ test('ctrl-c ends the explanation of a stuck seed, and nothing is saved after it
   expect(existsSync(join(folder, 'run'))).toBe(false)
 })
 
-test('ctrl-c after the shrinking prints and saves the steps, without a summary or an explanation', async () => {
+test('ctrl-c after the shrinking prints and saves the steps, without a summary or an explanation', { tags: 'deep' }, async () => {
   const { code, out, folder } = await interruptAfter(/not fully shrunk/, ['--minimise', '--minimise-time', '1ms', '--out', 'run'])
   expect(code).toBe(130)
   expect(out).toMatch(/^ *\d+\. all faults end/m)

@@ -30,7 +30,7 @@ test('without mustAnswer, assertProtocol passes and returns the key', async () =
   })
 })
 
-test('nodes that start in the same millisecond tie, but not in a schedule from before equal clocks', async () => {
+test('nodes that start in the same millisecond tie, but not in a schedule from before equal clocks', { tags: 'deep' }, async () => {
   expect(await exitCode('--mode ./same-millisecond.js --seeds 7 --save tie.schedule')).toBe(1)
   expect(await exitCode('--schedule tie.schedule')).toBe(1)
   edit('tie.schedule', 'apart.schedule', 'start clockSpreadMs 0\n', '')
@@ -41,9 +41,13 @@ test('nodes that start in the same millisecond tie, but not in a schedule from b
 test.each([
   ['false', 1, ['recovers']],
   ['true', 0, []],
-])('with fixed=%s, a round of chaos ends with %i on a key that is always busy', { timeout: 300_000 }, async (fixed, code, invalid) => {
-  const flags = `--mode ./busy-key.js --set fixed=${fixed} --simulated --seed 1 --rounds 1 --json -`
-  const ran = await runBuilt(['chaos', ...flags.split(' ')], '', folder)
-  const [{ checks }] = JSON.parse(ran.out).suites
-  expect([ran.code, checks.filter(({ verdict }) => verdict === 'invalid').map(({ name }) => name)]).toEqual([code, invalid])
-})
+])(
+  'with fixed=%s, a round of chaos ends with %i on a key that is always busy',
+  { tags: 'deep', timeout: 300_000 },
+  async (fixed, code, invalid) => {
+    const flags = `--mode ./busy-key.js --set fixed=${fixed} --simulated --seed 1 --rounds 1 --json -`
+    const ran = await runBuilt(['chaos', ...flags.split(' ')], '', folder)
+    const [{ checks }] = JSON.parse(ran.out).suites
+    expect([ran.code, checks.filter(({ verdict }) => verdict === 'invalid').map(({ name }) => name)]).toEqual([code, invalid])
+  },
+)

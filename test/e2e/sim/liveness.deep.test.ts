@@ -143,7 +143,12 @@ describe('explore --from', () => {
 
   it('refuses what it cannot start from', async () => {
     writeSchedule('short.schedule', 'server.ts', '["n1"]', ...TOUCH)
-    for (const flags of ['--from short.schedule --step 3', '--from missing.schedule', '--mode ./server.ts --step 1', '--depth 1'])
-      expect((await run(`explore ${flags}`)).code, flags).toBe(2)
+    for (const [flags, cause] of [
+      ['--from short.schedule --step 3', 'too high'],
+      ['--from missing.schedule', 'no missing.schedule'],
+      ['--mode ./server.ts --step 1', '--from'],
+      ['--depth 1', 'needs --mode'],
+    ])
+      expect(await run(`explore ${flags}`), flags).toEqual({ code: 2, text: expect.stringContaining(cause) })
   })
 })

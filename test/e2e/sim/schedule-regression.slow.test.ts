@@ -56,7 +56,7 @@ describe.each(['sim --seeds 1..20 --jobs 1', 'explore'])('%s', (command) => {
   })
 })
 
-test('a change that only avoids the saved steps does not pass', async () => {
+test('a change that only avoids the saved steps does not pass', { tags: 'deep' }, async () => {
   const { cli, edit } = project()
   await cli('explore --mode ./vote.ts --save a.schedule')
   edit(BROKEN.replace('me.disk.vote === from', 'false'))
@@ -70,7 +70,7 @@ test('a change that only avoids the saved steps does not pass', async () => {
   expect(await cli('sim --schedule a.schedule')).toMatchObject({ code: 4, out: expect.stringContaining('no saved step could be replayed') })
 })
 
-test('the saved start state outlasts a change of the configuration', async () => {
+test('the saved start state outlasts a change of the configuration', { tags: 'deep' }, async () => {
   const { cli, edit } = project()
   const configured = (strict: boolean): string =>
     BROKEN.replace('me.disk.vote = from', 'if (!me.settings.strict || !me.disk.vote) me.disk.vote = from').replace(
@@ -85,14 +85,14 @@ test('the saved start state outlasts a change of the configuration', async () =>
   expect(replayed.out).not.toContain('differs from the saved run')
 })
 
-test('a built-in mode fails with its bug, and passes without it', async () => {
+test('a built-in mode fails with its bug, and passes without it', { tags: 'deep' }, async () => {
   const { cli } = project()
   await cli('sim --mode raft --bug local-reads --seeds 4 --save a.schedule')
   expect((await cli('run a.schedule')).code).toBe(1)
   expect((await cli('sim --schedule a.schedule --bug none')).code).toBe(0)
 })
 
-test("a built-in bug's own scenario is saved as a test", async () => {
+test("a built-in bug's own scenario is saved as a test", { tags: 'deep' }, async () => {
   const { cli } = project()
   expect((await cli('sim --mode raft --bug one-step-change --scenario one-step-change --minimise --save a.schedule')).code).toBe(1)
   expect(await cli('run a.schedule')).toMatchObject({ code: 1, out: expect.stringContaining('"membership" is broken') })

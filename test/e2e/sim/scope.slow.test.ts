@@ -20,7 +20,7 @@ test('a failover without fencing fails with a production timeout, and its schedu
   expect((await run('sim --schedule two.schedule')).code).toBe(1)
 })
 
-test('the heartbeats of a long partition share one line of its trace', async () => {
+test('the heartbeats of a long partition share one line of its trace', { tags: 'deep' }, async () => {
   write('no-pause.js', read('long-timeout.js').replace('checks: [],', 'checks: [], faults: { pause: false, crash: false },'))
   const mode = await withSimulation(await loadMode('./no-pause.js', folder))
   const { schedule } = await shrinkSeedToSchedule({ mode, seed: 3, limitWork: 8_000, limitMs: Number.POSITIVE_INFINITY })
@@ -29,7 +29,7 @@ test('the heartbeats of a long partition share one line of its trace', async () 
   expect([code, out]).toEqual([1, expect.stringMatching(/\d+-\d+\. .*n1/)])
 })
 
-test('a timer that no fault outlasted is named, also when shards are joined, and changes no exit code', async () => {
+test('a timer that no fault outlasted is named, also when shards are joined, and changes no exit code', { tags: 'deep' }, async () => {
   for (const shard of [1, 2]) {
     const { code, out } = await run(
       `sim --mode ./long-timeout.js --set timeout=300000 --seeds 1..4 --shard ${shard}/2 --json ${shard}.json`,
@@ -64,7 +64,9 @@ test('a pass says if most operations ended as unknown', async () => {
   })
 })
 
-test('an operation that needs all nodes breaks progress, but not in a schedule or under a key from before that rule', async () => {
+test('an operation that needs all nodes breaks progress, but not in a schedule or under a key from before that rule', {
+  tags: 'deep',
+}, async () => {
   expect((await run('sim --mode ./waits-for-all.ts --seeds 17 --minimise --save all.schedule')).code).toBe(1)
   expect((await run('sim --schedule all.schedule')).code).toBe(1)
   write('earlier.schedule', read('all.schedule').replace('start livenessRules 4\n', ''))
@@ -78,7 +80,7 @@ test('an operation that needs all nodes breaks progress, but not in a schedule o
   expect((await run('sim --mode ./waits-for-all.ts --key key --stage 2 --seeds 17')).code).toBe(1)
 })
 
-test('a stage has long faults only if its key asks for them', async () => {
+test('a stage has long faults only if its key asks for them', { tags: 'deep' }, async () => {
   const rules = (faults: string): string =>
     `{ nodes: 2, operations: ['put'], checks: [], faults: { ${faults} }, always: { one: (w) => w.all().filter((n) => n.memory.isPrimary).length < 2 } }`
   mkdirSync(join(folder, 'long'))

@@ -3,9 +3,10 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import { deepOnly } from '../../depth.ts'
 import { start } from '../../start.ts'
 import { eventually } from '../../wait.ts'
-import { COMMAND, freshFolder, ROOT, runBuilt } from '../built-cli-runner.ts'
+import { COMMAND, freshFolder, ROOT, refusal, runBuilt } from '../built-cli-runner.ts'
 
 const lab = (frontMatter, commands) => `---\n${frontMatter}\n---\n# A lab\n\`\`\`lab\n${commands}\n\`\`\`\n`
 const GUIDE = readFileSync(join(ROOT, 'docs/guides/ci.md'), 'utf8')
@@ -37,7 +38,7 @@ test('a timing gives the same run with any --jobs and in any folder, and another
   expect(new Set(Object.values(hashesOf(alone))).size).toBe(3)
 })
 
-test("--repeat finds the guide's rare failure, and the printed command and --failed repeat it", async () => {
+test("--repeat finds the guide's rare failure, and the printed command and --failed repeat it", { tags: 'deep' }, async () => {
   const folder = folderWith({ 'rare.md': RARE })
   const all = await run(folder, 'rare.md', '--simulated', '--repeat', '12')
   const failed = all.suites.filter(({ status }) => status === 'failed')
@@ -50,7 +51,7 @@ test("--repeat finds the guide's rare failure, and the printed command and --fai
   expect(again.suites.map(({ simulated }) => simulated)).toEqual([last.simulated])
 })
 
-test('--failed keeps each seed with its timing when one seed has failed with several', async () => {
+test('--failed keeps each seed with its timing when one seed has failed with several', { tags: 'deep' }, async () => {
   const folder = folderWith({ 'a.md': lab('mode: raft\nnodes: 1', '> get a\nwrong') })
   const pairsOf = ({ suites }) => suites.map(({ seed, simulated }) => `${seed}/${simulated.timing}`)
   await run(folder, 'a.md', '--simulated', '--repeat', '2')
@@ -61,7 +62,7 @@ test('--failed keeps each seed with its timing when one seed has failed with sev
   expect(pairsOf(await run(folder, '--failed'))).toEqual(['1/1', '1/3', '2/4'])
 })
 
-test('load set needs a running load, and a saved session repeats it', async () => {
+test('load set needs a running load, and a saved session repeats it', { tags: 'deep' }, async () => {
   const commands = ['load start rate=1/s', 'load set rate=50/s', 'expect acked >= 40 within 20s', 'load stop', 'save saved.md']
   const folder = folderWith({ 'stopped.md': lab('mode: jobs', '> load start\n> load stop\n> load set rate=50/s') })
   expect((await run(folder, 'stopped.md', '--simulated')).code).toBe(1)
@@ -82,7 +83,7 @@ test('a stale read fails the check of a lab that asks to be simulated', async ()
   expect(suites[0].cases[0].commands.map(({ passed }) => passed)).toEqual([true, true, true, true, false])
 })
 
-test.each(['register.ts', 'gossip/object-role.ts'])("a user's protocol repeats: %s", async (file) => {
+test.each(['register.ts', ...deepOnly('gossip/object-role.ts')])("a user's protocol repeats: %s", async (file) => {
   const folder = folderWith({
     'a.md': lab(`mode: ${join(ROOT, 'examples', file)}`, '> load start\n> wait 1s\n> load stop\n> expect acked > 0'),
   })
@@ -92,7 +93,7 @@ test.each(['register.ts', 'gossip/object-role.ts'])("a user's protocol repeats: 
 })
 
 test.each([
-  ['a long loop passes', 'for (let i = 0; i < 100_000; i++) {}', 0],
+  ...deepOnly(['a long loop passes', 'for (let i = 0; i < 100_000; i++) {}', 0]),
   ['an endless loop fails', "while (op.f === 'put') {}", 1],
 ])("in a user's handler, %s", async (_name, loop, expected) => {
   const protocol = readFileSync(join(ROOT, 'examples/register.ts'), 'utf8').replace('me.reply(', `${loop}\nme.reply(`)
@@ -116,7 +117,7 @@ test.each([
 
 test('a lab of real servers is refused by name, and skipped in a folder', async () => {
   const folder = folderWith({ 'labs/etcd.md': lab('mode: etcd', '> put a 1'), 'labs/raft.md': lab('mode: raft', '> put a 1') })
-  expect((await runBuilt(['run', 'labs/etcd.md', '--simulated'], '', folder)).code).toBe(2)
+  expect(await runBuilt(['run', 'labs/etcd.md', '--simulated'], '', folder)).toMatchObject(refusal('cannot be simulated'))
   const { suites } = await run(folder, './labs', '--simulated')
   expect(Object.fromEntries(suites.map(({ mode, status }) => [mode, status]))).toEqual({ etcd: 'skipped', raft: 'passed' })
 })
@@ -164,7 +165,9 @@ test('a simulated session writes its report, refuses real servers, and goes on',
   expect(out).toContain('run s.md --simulated --timing 7')
 })
 
-test('a check of the key that has judged nothing of a wrong solution gives it no points, and leaves it to the teacher', async () => {
+test('a check of the key that has judged nothing of a wrong solution gives it no points, and leaves it to the teacher', {
+  tags: 'deep',
+}, async () => {
   const paper = (solution) =>
     `${lab('mode: raft\nnodes: 3\nchecks: none\nsimulated: true', '> put a 1')}\`\`\`lab todo a\n> put a 2\n${solution}\n\`\`\`\n\`\`\`lab check a points=2\n> expect unserved-ops = 0\n\`\`\`\n`
   const folder = folderWith({
@@ -177,7 +180,7 @@ test('a check of the key that has judged nothing of a wrong solution gives it no
   expect(readFileSync(join(folder, 'marks.csv'), 'utf8')).toMatch(/^ada,a,2,2,.*\r\nbob,a,,2,.*unserved-ops.*not marked/m)
 })
 
-test('marking a class twice gives the same table', async () => {
+test('marking a class twice gives the same table', { tags: 'deep' }, async () => {
   const paper = (solution) =>
     `---\nmode: raft\nnodes: 3\nchecks: none\nsimulated: true\n---\n# Key\n\`\`\`lab todo stop\n${solution}\n\`\`\`\n\`\`\`lab check stop points=2\n> expect unhealthy within 5s\n\`\`\`\n`
   const right = paper('> kill leader\n> kill follower')
@@ -194,7 +197,7 @@ test('marking a class twice gives the same table', async () => {
   expect(JSON.parse(readFileSync(join(runs, kept[0], 'result.json'), 'utf8'))).toHaveProperty('simulated.timing')
 })
 
-test("a stream in a user's protocol ends within its step, as on real processes", async () => {
+test("a stream in a user's protocol ends within its step, as on real processes", { tags: 'deep' }, async () => {
   const protocol = `
     import { PassThrough } from 'node:stream'
     import { protocol } from 'splitbrain/protocol'

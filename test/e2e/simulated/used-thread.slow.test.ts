@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { repetitions } from '../../depth.ts'
+import { deepOnly, repetitions } from '../../depth.ts'
 import { freshFolder, runBuilt } from '../built-cli-runner.ts'
 import { compareWithFreshThreads, SIMULATED_MODES } from './used-thread.ts'
 
@@ -17,7 +17,7 @@ function written(folder, name, text) {
 
 test('a mode runs in a used thread as in a fresh one', { timeout: 300_000 }, async () => {
   const folder = freshFolder()
-  const modes = SIMULATED_MODES.slice(0, repetitions(3, SIMULATED_MODES.length))
+  const modes = SIMULATED_MODES.slice(0, repetitions(1, SIMULATED_MODES.length))
   const files = modes.map((mode) => written(folder, `${mode}.md`, labText(mode, COMMANDS)))
   expect(await compareWithFreshThreads([files[0], ...files.toReversed()])).toEqual(modes.toReversed())
 })
@@ -35,13 +35,13 @@ function folderWithProtocol(answer) {
   return folder
 }
 
-test('a protocol file keeps its thread, and runs there as in a fresh one', async () => {
+test('a protocol file keeps its thread, and runs there as in a fresh one', { tags: 'deep' }, async () => {
   const file = join(folderWithProtocol('Math.random()'), 'a.md')
   expect(await compareWithFreshThreads([file, file])).toHaveLength(1)
 })
 
 test.each([
-  ['a built-in object', 'Array.prototype.count = ([].count ?? 0) + 1'],
+  ...deepOnly(['a built-in object', 'Array.prototype.count = ([].count ?? 0) + 1']),
   ['an object that the loader does not watch', 'Object.getPrototypeOf([].keys()).count = ([].keys().count ?? 0) + 1'],
 ])('a protocol file that changes %s leaves nothing to its next run', async (_, answer) => {
   const folder = folderWithProtocol(answer)

@@ -97,7 +97,7 @@ const SUITES = {
       const commands = (await exits(0, 'minimise --minimise-time 5m', { cwd })).match(/(?<=^> ).*/gm)
       expect(commands).toEqual(['put a 1', 'put a 2 as=c2', 'get a'])
     })
-    test('drops a read that a lost write does not need', async () => {
+    test('drops a read that a lost write does not need', { tags: 'deep' }, async () => {
       const cwd = freshFolder()
       const input = 'get a\nput a 1\nrestart n1\nget a\ncheck linearizable'
       await exits(1, `--mode ${join(folder, 'programs/wrong.ts')} --simulated`, { input, cwd })

@@ -1,10 +1,12 @@
 /** Loads each project with Node or tsx, and in both kinds of role. The results must be equal. */
+
 import { mkdirSync, symlinkSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { execa } from 'execa'
 import { expect, test } from 'vitest'
 import { loadMode } from '../../../src/modes/load-mode.ts'
 import { seededRandom } from '../../../src/protocol/random.ts'
+import { sampled } from '../../depth.ts'
 import { folderWith } from '../../loader/protocol-files.ts'
 import { ROOT } from '../built-cli-runner.ts'
 import { PROJECTS } from './module-projects.ts'
@@ -23,7 +25,7 @@ async function printedBy(file: string, folder: string) {
   return JSON.parse(printed.text.replace(/^\S+ /, ''))
 }
 
-test.each(PROJECTS.map((project) => [project.name, project]))('%s', async (_, { files, links = {}, plain = true }) => {
+test.each(sampled(4, PROJECTS).map((project) => [project.name, project]))('%s', async (_, { files, links = {}, plain = true }) => {
   const app = Object.keys(files).find((name) => name.startsWith('app.'))
   const head = `import { result } from './${app}'\nconst print = () => console.log(JSON.stringify(result))\n`
   const protocolOf = (role) =>

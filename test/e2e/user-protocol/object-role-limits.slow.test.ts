@@ -118,7 +118,7 @@ test('the first seeds and a sample run twice, whatever the threads and shards', 
   expect((await repeated('--seeds 1..60 --jobs 2 --shard 1/2')) + (await repeated('--seeds 1..60 --jobs 1 --shard 2/2'))).toBe(whole)
 })
 
-test('--repeat-all runs the seeds outside the sample twice', async () => {
+test('--repeat-all runs the seeds outside the sample twice', { tags: 'deep' }, async () => {
   const dir = folderWith(protocolWith(''))
   const flags = '--seeds 1..20 --shard 10/10 --jobs 1'
   expect((await sim(flags, dir)).report.repeated).toBeLessThan(2)

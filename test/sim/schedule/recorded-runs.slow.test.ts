@@ -28,10 +28,10 @@ it('finds the example protocols', () => {
   expect(PROTOCOLS).toEqual(expect.arrayContaining(['examples/chain.ts', 'examples/gossip/object-role.ts', 'exercises/raft/solution.ts']))
 })
 
-async function check(file: string, numRuns: number): Promise<void> {
+async function check(file: string, remainders: readonly number[], numRuns: number): Promise<void> {
   const mode = await loadSimulatedMode(`./${file}`)
   const property = fc.property(fc.nat(1_000_000), (multiple) => {
-    for (const remainder of Object.values(KINDS)) {
+    for (const remainder of remainders) {
       const seed = multiple * PERIOD + remainder
       const { skipped, difference } = replayOfSeed(mode, seed)
       expect({ seed, skipped, difference }).toEqual({ seed, skipped: 0, difference: null })
@@ -40,7 +40,15 @@ async function check(file: string, numRuns: number): Promise<void> {
   await fc.assert(property, { numRuns, endOnFailure: true })
 }
 
+it('replays a seed in which a node crashes with inputs that wait for its next step', async () => {
+  const mode = await loadSimulatedMode('./examples/published-bugs/leaderless/epaxos/protocol.ts')
+  expect(replayOfSeed(mode, 48_907_568)).toMatchObject({ skipped: 0, difference: null })
+})
+
 describe.each(PROTOCOLS)('%s', (file) => {
-  it('replays a seed of each kind', () => check(file, 1))
-  it('replays many seeds of each kind', { tags: 'deep' }, () => check(file, 5))
+  // In CI, every third protocol takes the next kind.
+  const remainders = Object.values(KINDS)
+  const turn = PROTOCOLS.indexOf(file) / 3
+  if (Number.isInteger(turn)) it('replays a seed of one kind', () => check(file, [remainders[turn % remainders.length]], 1))
+  it('replays many seeds of each kind', { tags: 'deep' }, () => check(file, remainders, 5))
 })

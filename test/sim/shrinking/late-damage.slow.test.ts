@@ -33,7 +33,7 @@ test.each([1, 2, 3])('a write of the trailing load of seed %i stays in the shrun
   expect(shrunk?.steps).toBeLessThanOrEqual(3)
 })
 
-test('a seed whose final operations do the damage has a schedule that repeats it', async () => {
+test('a seed whose final operations do the damage has a schedule that repeats it', { tags: 'deep' }, async () => {
   const mode = await loadSimulatedMode('test/sim/shrinking/tied-writes.mjs')
   expect(scheduleOfSeed({ mode, seed: 1 })).toMatchObject({ violation: { invariant: 'converged' }, repeats: true })
 })

@@ -10,7 +10,7 @@ import { textOf } from './drawn-lab.ts'
 
 /** Together these use each layout and each kind of panel. The number is that of the steps to take. */
 const MOMENTS = { 'chord/hops': 1, 'bitcoin/fork': 3, 'pbft/one-liar': 2, 'gfs/re-replication': 3, 'transactions/coordinator-dies': 4 }
-const IN_CI = ['chord/hops', 'bitcoin/fork']
+const IN_CI = ['chord/hops']
 
 describeInChromium("a mode's picture", (visit) => {
   let url: string
@@ -18,7 +18,7 @@ describeInChromium("a mode's picture", (visit) => {
     url = await writePage(Object.keys(MOMENTS))
   })
 
-  it('has the zones of a link and of a reset, and replays the partition of one', { timeout: TEST_MS }, () =>
+  it('has the zones of a link and of a reset, and replays the partition of one', { tags: 'deep', timeout: TEST_MS }, () =>
     visit(
       `${url}#mode=raft&zones=a:n1,n2/b:n3,n4,n5&zone-delay=5ms`,
       async (page) => {

@@ -1,7 +1,9 @@
 /** Runs a protocol file with a picture through the built command. */
+
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { expect, it } from 'vitest'
+import { deepOnly } from '../../../depth.ts'
 import { freshFolder, ROOT, runBuilt } from '../../built-cli-runner.ts'
 
 const CHAIN = readFileSync(join(ROOT, 'examples/chain.ts'), 'utf8')
@@ -32,11 +34,13 @@ it("records the guide's picture, with what each node holds", async () => {
 
 it.each([
   ['throws', "throw new Error('wrong')"],
-  ['returns nothing', ''],
-  ['never returns', 'for (;;) {}'],
-  ['returns a promise that rejects', "return Promise.reject(new Error('late'))"],
-  ['changes the state', 'world.all(node)[2].disk.applied = 99; world.nodes.length = 0; return 1'],
-])('gives the same verdicts with a picture that %s', { timeout: 120_000 }, async (_, body) => {
+  ...deepOnly(
+    ['returns nothing', ''],
+    ['never returns', 'for (;;) {}'],
+    ['returns a promise that rejects', "return Promise.reject(new Error('late'))"],
+    ['changes the state', 'world.all(node)[2].disk.applied = 99; world.nodes.length = 0; return 1'],
+  ),
+])('gives the same verdicts with a picture that %s', { tags: 'deep', timeout: 120_000 }, async (_, body) => {
   const without = await run(CHAIN.replace(PICTURE, ''), '--simulated')
   const { result, pictures } = await run(CHAIN.replace(PICTURE, `picture(world) { ${body} },`), '--simulated')
   expect(result).toEqual({ ...without.result, code: 0 })

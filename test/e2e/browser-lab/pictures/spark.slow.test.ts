@@ -34,7 +34,7 @@ test('a job without a cache keeps nothing, and so loses nothing', { tags: 'deep'
   }),
 )
 
-test('shuffle output is recomputed from the checkpoint on', () =>
+test('shuffle output is recomputed from the checkpoint on', { tags: 'deep' }, () =>
   withPicturedLab(SETUP, async (after) => {
     const before = await after('job ranks rounds=5 parts=2 checkpoint=2 &', 'expect round = 4 within 1m')
     expect(held(before, 'n2')).toEqual(['R1:P2', 'R2:P2', 'R3:P2'])
@@ -48,7 +48,8 @@ test('shuffle output is recomputed from the checkpoint on', () =>
       ['R2:P2', 'R3:P2'],
     ])
     expect([held(back, 'n2', 'dim').length, recomputedCells(back)]).toEqual([1, 2])
-  }))
+  }),
+)
 
 test('a pause and a dead driver lose no partition, but a restart does', { tags: 'deep' }, () =>
   withPicturedLab({ mode: 'jobs', settings: { ...SETUP.settings, silence: '1m' } }, async (after) => {

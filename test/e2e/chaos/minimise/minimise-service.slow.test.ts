@@ -24,7 +24,7 @@ async function failedRun(context, lab = LAB) {
 }
 
 describe.runIf(process.platform === 'linux')('a failure of a service', LONG, () => {
-  test('becomes a lab that runs from a copy of the project, and a masked bug report', async (context) => {
+  test('becomes a lab that runs from a copy of the project, and a masked bug report', { tags: 'deep' }, async (context) => {
     const { dir, folder } = await failedRun(context)
     const { code, out, err } = await run(dir, 'minimise')
     expect(code, out + err).toBe(0)
@@ -109,7 +109,7 @@ describe.runIf(process.platform === 'linux')('a failure of a service', LONG, () 
     expect(steps.flatMap(({ command }) => command.words)).toContain('true --password hush-exec-1')
   })
 
-  test('is an error with the log if no replay starts', async (context) => {
+  test('is an error with the log if no replay starts', { tags: 'deep' }, async (context) => {
     const { dir, folder } = await failedRun(context)
     writeFileSync(join(dir, 'broken'), '')
     const { code, err } = await run(dir, 'minimise')

@@ -60,7 +60,7 @@ test('the example of the guide on shrinking gives the lab that it shows, which f
   expect(await exitCode(dir, `run ${lab} --simulated --set bug=none`)).toBe(0)
 })
 
-test('a run folder is shrunk afterwards, and the lab and its result stay as they are', LONG, async () => {
+test('a run folder is shrunk afterwards, and the lab and its result stay as they are', { ...LONG, tags: 'deep' }, async () => {
   const { dir, folder } = await failedRun()
   const result = readFileSync(join(folder, 'result.json'), 'utf8')
   expect(await exitCode(dir, 'minimise --minimise-time 5m')).toBe(0)
@@ -82,7 +82,7 @@ test('a run folder without the fields of today is shrunk too', { ...LONG, tags: 
   expect(commandsIn(join(folder, 'minimal.md')).join('\n')).not.toMatch(/other|sleep|clock/)
 })
 
-test('a check with "for" ends at the first violation, and otherwise takes its time', LONG, async () => {
+test('a check with "for" ends at the first violation, and otherwise takes its time', { ...LONG, tags: 'deep' }, async () => {
   const steps = '> load start keys=1 mix=put:50,get:50 rate=30/s\n> expect linearizable for 10s\n'
   const outcomeWith = async (mode) => {
     const lab = `---\nmode: ${mode}\nseed: 1\n---\n~~~lab\n${steps}~~~\n`
@@ -101,7 +101,7 @@ test('a failure that does not come back gives no lab', LONG, async () => {
   expect([await exitCode(dir, 'minimise --minimise-time 5m'), existsSync(join(folder, 'minimal.md'))]).toEqual([4, false])
 })
 
-test('ctrl-c leaves the best lab so far, and no process', LONG, async () => {
+test('ctrl-c leaves the best lab so far, and no process', { ...LONG, tags: 'deep' }, async () => {
   const { dir, folder } = await failedRun()
   const session = openSession(dir, ['minimise', '--minimise-time', '5m'])
   onTestFinished(() => session.end())

@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path'
 import { csvParse } from 'd3-dsv'
 import { afterAll, describe, expect, it } from 'vitest'
 import { start } from '../../../start.ts'
-import { COMMAND, freshFolder, runBuilt } from '../../built-cli-runner.ts'
+import { COMMAND, freshFolder, refusal, runBuilt } from '../../built-cli-runner.ts'
 
 const lab = (body: string): string => `---\nmode: raft\nnodes: 1\nsimulated: true\n---\n\`\`\`lab\n${body}\n\`\`\`\n`
 const KEY = `${lab('> put z 1')}\`\`\`lab todo write\n> put a 1\n\`\`\`\n\`\`\`lab check write points=2\n> get a\n1\n\`\`\`\n`
@@ -66,14 +66,14 @@ describe('a table of marks', () => {
     const lockText = (): string => fs.readFileSync(at('.marks.csv.splitbrain-lock'), 'utf8')
     await expect.poll(lockText, { interval: 5, timeout: 20_000 }).not.toBe('')
     first.kill('SIGSTOP')
-    const { code } = await cli(`mark bob.md ${MARK}`).finally(() => first.kill('SIGKILL'))
+    const second = await cli(`mark bob.md ${MARK}`).finally(() => first.kill('SIGKILL'))
     await once(first, 'close')
-    expect(code).toBe(2)
+    expect(second).toMatchObject(refusal('another command'))
     expect((await cli(`mark bob.md ${MARK}`)).code).toBe(0)
     expect([students(), names()]).toEqual([['bob'], ['ada.md', 'bob.md', 'key.md', 'marks.csv']])
   })
 
-  it('that ends in half a row is whole after the next mark', async () => {
+  it('that ends in half a row is whole after the next mark', { tags: 'deep' }, async () => {
     const { at, cli, read } = project({ 'key.md': KEY, 'class/ada.md': KEY, 'class/zoë, b.md': KEY })
     await cli(`mark class ${MARK}`)
     const whole = read('marks.csv')
@@ -94,7 +94,7 @@ describe('a table of marks', () => {
   })
 })
 
-it("an edited report outlives a second minimise and pruning, as do the user's folders", async () => {
+it("an edited report outlives a second minimise and pruning, as do the user's folders", { tags: 'deep' }, async () => {
   const losesWrite = lab('> put a 1\n> powercut all lose-all').replace('nodes: 1', 'nodes: 3\nseed: 1\nsync: never')
   const mine = ['.splitbrain/runs/0-mine/notes.txt', '.splitbrain/runs/20200101-000000.000-1-1.1/notes.txt']
   const files = { 'loses.md': losesWrite, 'fails.md': lab('> get a\nwrong'), ...Object.fromEntries(mine.map((name) => [name, 'mine'])) }

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { parseXml } from '../../../report/xml-validator.ts'
 import { start } from '../../../start.ts'
-import { COMMAND, freshFolder, ROOT, runBuilt } from '../../built-cli-runner.ts'
+import { COMMAND, freshFolder, ROOT, refusal, runBuilt } from '../../built-cli-runner.ts'
 
 const LAB = '---\nmode: raft\nnodes: 3\n---\n```lab\n> put a 1 timeout=20s\n```\n'
 const REPORTS = '--json r.json --junit r.xml --report out'
@@ -46,7 +46,7 @@ describe("a user's file", () => {
   it('survives run --json *.md, and no lab runs', async () => {
     const { dir, cli, read, write } = afterPass()
     write('first.md', LAB)
-    expect((await cli('run --json first.md lab.md')).code).toBe(2)
+    expect(await cli('run --json first.md lab.md')).toMatchObject(refusal('would overwrite first.md'))
     expect(read('first.md')).toBe(LAB)
     expect(existsSync(join(dir, '.splitbrain'))).toBe(false)
   })
@@ -59,7 +59,7 @@ describe("a user's file", () => {
     const { dir, cli, read, write } = afterPass()
     cpSync(join(dir, 'out'), join(dir, 'part'), { recursive: true })
     write(`out/${name}`, '<p>mine</p>')
-    expect((await cli(line)).code).toBe(2)
+    expect(await cli(line)).toMatchObject(refusal('would overwrite'))
     expect(read(`out/${name}`)).toBe('<p>mine</p>')
     expect(existsSync(join(dir, '.splitbrain'))).toBe(false)
   })
@@ -68,7 +68,7 @@ describe("a user's file", () => {
     const { cli, read } = afterPass()
     const files = () => ['result.json', 'junit.xml', 'lab-raft.html'].map((name) => read(`out/${name}`))
     const before = files()
-    expect((await cli('join out --report out')).code).toBe(2)
+    expect(await cli('join out --report out')).toMatchObject(refusal('an input of this command'))
     expect(files()).toEqual(before)
   })
 
@@ -89,7 +89,8 @@ describe("a user's file", () => {
     const schedule = `# mine\n${readFileSync(join(stored, 'stored/forgets.schedule'), 'utf8')}`
     write('stored/open.schedule', schedule)
     write('week.schedule', 'Monday: Raft')
-    for (const name of ['week', 'stored/open']) expect((await cli('debug stored/open.schedule', `save ${name}\n`)).code).toBe(2)
+    for (const name of ['week', 'stored/open'])
+      expect(await cli('debug stored/open.schedule', `save ${name}\n`)).toMatchObject(refusal('would overwrite'))
     expect([read('week.schedule'), read('stored/open.schedule')]).toEqual(['Monday: Raft', schedule])
     expect((await cli('debug stored/open.schedule', 'save stored/open force\n')).code).toBe(1)
     expect(read('stored/open.schedule')).toMatch(/^splitbrain schedule/)
@@ -104,10 +105,13 @@ describe('an earlier pass', () => {
     expect(parseXml(read('joined/junit.xml')).attributes.failures).toBe('1')
   }
 
-  it.each(['bad.md', 'lab.md --jobs many'])('is replaced by the error of run %s', async (words) => {
+  it.each([
+    ['bad.md', 'ptu'],
+    ['lab.md --jobs many', '--jobs'],
+  ])('is replaced by the error of run %s', async (words, cause) => {
     const copy = afterPass()
     copy.write('bad.md', LAB.replace('put', 'ptu'))
-    expect((await copy.cli(`run ${words} ${REPORTS}`)).code).toBe(2)
+    expect(await copy.cli(`run ${words} ${REPORTS}`)).toMatchObject(refusal(cause))
     await expectNoPass(copy, 2)
     expect(copy.read('out/lab-raft.html')).toContain(JSON.parse(copy.read('r.json')).error.slice(0, 6))
     expect(copy.read('out/lab-raft.html')).not.toContain('passed')
@@ -133,7 +137,7 @@ describe('an earlier pass', () => {
     ['join missing.json --report out', 'out/junit.xml'],
   ])('is replaced by the error of %s', async (line, name) => {
     const { cli, read } = afterPass()
-    expect((await cli(line)).code).toBe(2)
+    expect(await cli(line)).toMatchObject(refusal('missing.'))
     expect(read(name)).toContain('missing.')
   })
 

@@ -8,7 +8,7 @@ const FIXTURES = join(ROOT, 'test/fixtures/maelstrom-nodes')
 const testNode = (node: string, options: string) => runBuilt(['maelstrom', 'test', '--bin', join(FIXTURES, node), ...options.split(' ')])
 
 describe.concurrent('by default', () => {
-  test('a node that stores nothing gets no points', async ({ expect }) => {
+  test('a node that stores nothing gets no points', { tags: 'deep' }, async ({ expect }) => {
     const dir = freshFolder()
     cpSync(FIXTURES, join(dir, 'class/eve'), { recursive: true })
     writeFileSync(join(dir, 'class/eve/node.yaml'), 'run: node trivial.mjs everything broadcast')

@@ -93,12 +93,15 @@ describe.concurrent('maelstrom test', () => {
   test('fails a kafka message that nobody sent, on which Maelstrom gives no verdict', async ({ expect }) => {
     const { code, out, dir } = await run(`${KAFKA} string-messages`)
     expect({ code, out }).toMatchObject({ code: 1, out: expect.stringContaining('which nobody sent') })
-    expect(await runBuilt(['maelstrom', 'analyze', '--no-strict'], '', dir)).toMatchObject({ code: 2 })
+    expect(await runBuilt(['maelstrom', 'analyze', '--no-strict'], '', dir)).toMatchObject({
+      code: 2,
+      out: expect.stringContaining('kafka: unknown'),
+    })
   })
 
   test.for(['echo -w echo', 'counter -w g-counter'])('gives %s no verdict without requests', async (line, { expect }) => {
-    const { code, dir } = await run(`${line} --node-count 1 --time-limit 1 --rate 0`)
-    expect(code).toBe(2)
+    const { code, out, dir } = await run(`${line} --node-count 1 --time-limit 1 --rate 0`)
+    expect({ code, out }).toEqual({ code: 2, out: expect.stringContaining('sent no request') })
     expect(await runBuilt(['maelstrom', 'analyze', '--no-strict'], '', dir)).toMatchObject({ code: 0 })
   })
 

@@ -24,7 +24,7 @@ describe.runIf(process.platform === 'linux')('a service with actions', () => {
     expect(lab).toMatch(/^> act n\d compact other=n\d number=\d+ &$/m)
   })
 
-  test('has all files of its lab in the folder, no secret, and no bug where a program is missing', async () => {
+  test('has all files of its lab in the folder, no secret, and no bug where a program is missing', { tags: 'deep' }, async () => {
     const { dir, run, splitbrain } = operatedService({ init: ['cp', './users.acl', '{dir}'], env: { LOGIN: 'AUTH shop maple-otter\r\n' } })
     writeFileSync(join(dir, 'users.acl'), 'user shop on >violet-canyon ~*\n# was maple-otter, before that birch-heron\n')
     writeFileSync(join(dir, 'tool.sh'), '#!/bin/sh\n', { mode: 0o755 })
@@ -51,7 +51,7 @@ describe.runIf(process.platform === 'linux')('a service with actions', () => {
     expect(suite.exercised.chaos.actions.join.successes).toBeGreaterThan(0)
   })
 
-  test('runs an action alone if it must not overlap, and gives it a key of the load', async () => {
+  test('runs an action alone if it must not overlap, and gives it a key of the load', { tags: 'deep' }, async () => {
     const work = (name, seconds) => `mkdir running/$$; sleep ${seconds}; echo ${name} $(ls running | wc -l) >> seen; rmdir running/$$`
     const actions = { alone: { run: ['sh', '-c', work('alone {key}', 0.3)], overlap: false }, other: ['sh', '-c', work('other', 2)] }
     const { dir, run } = operatedService({ actions })

@@ -16,19 +16,19 @@ describe.runIf(process.platform === 'linux')('actions-recover', () => {
     expect([code, verdictOf(suite)], err).toEqual([1, 'invalid'])
   })
 
-  test('passes an action that succeeds only later, and only with one second node', async () => {
+  test('passes an action that succeeds only later, and only with one second node', { tags: 'deep' }, async () => {
     const script = 'test ! -e moved || { echo >> tries; test {name}{other.name} = n3n2 && test $(wc -l < tries) -gt 6; }'
     const { code, err, suite } = await serviceWith(script, { recovers: '1m' }).run(['act n1 tidy', 'exec touch moved', CHECK])
     expect([code, verdictOf(suite)], err).toEqual([0, 'valid'])
   })
 
-  test('passes an action that needs a new write for each success', async () => {
+  test('passes an action that needs a new write for each success', { tags: 'deep' }, async () => {
     const script = 'mkdir "size-$(wc -c < "{n1.dir}/log")"'
     const { code, err, suite } = await serviceWith(script, { recovers: '1m' }).run(['put a 1 timeout=30s', 'act n1 tidy', CHECK])
     expect([code, verdictOf(suite)], err).toEqual([0, 'valid'])
   })
 
-  test('passes a stuck action that need not recover', async () => {
+  test('passes a stuck action that need not recover', { tags: 'deep' }, async () => {
     const { code, err } = await serviceWith('mkdir once', { recovers: false }).run(['act n1 tidy', CHECK])
     expect(code, err).toBe(0)
   })
@@ -48,7 +48,7 @@ describe.runIf(process.platform === 'linux')('actions-recover', () => {
     expect([code, verdictOf(suite)], err).toEqual([4, 'unknown'])
   })
 
-  test('has no verdict on an action that rarely succeeded', async () => {
+  test('has no verdict on an action that rarely succeeded', { tags: 'deep' }, async () => {
     const { code, err, suite } = await serviceWith('test {number} = 1000').run([
       ...Array(30).fill('act n1 tidy number=1\nfail exit'),
       'act n1 tidy number=1000',

@@ -44,7 +44,7 @@ city
 `
 
 describeWith('postgres', "the application's database", () => {
-  test("takes migrations, and is dumped without the lab's tables", async () => {
+  test("takes migrations, and is dumped without the lab's tables", { tags: 'deep' }, async () => {
     const { code, out } = await runLab('mode: postgres', MIGRATION)
     expect(code, out).toBe(0)
   })

@@ -6,7 +6,7 @@ import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { describeWith } from '../../../needs.ts'
-import { COMMAND, freshFolder, runBuilt } from '../../built-cli-runner.ts'
+import { COMMAND, freshFolder, refusal, runBuilt } from '../../built-cli-runner.ts'
 import { leftAfter, mark } from '../../process-finder.ts'
 
 const labText = (...blocks: string[]): string => `---\nmode: redis\npreset: fast\n---\n# Lab\n${blocks.join('\n')}\n`
@@ -59,7 +59,7 @@ describeWith('redis', 'exec', () => {
     rmSync(join(dir, 'labs/ran'))
     expect((await runBuilt(['report'], '', dir)).code).toBe(0)
     expect((await runBuilt(['replay', 'latest', '--once'], '', dir)).code).toBe(0)
-    expect((await runBuilt(['--resume'], '', dir)).code).toBe(2)
+    expect(await runBuilt(['--resume'], '', dir)).toMatchObject(refusal('cannot be resumed'))
     expect(['ran', 'labs/ran'].filter((file) => existsSync(join(dir, file)))).toEqual([])
   })
 

@@ -18,7 +18,7 @@ describe.runIf(process.platform === 'linux')('a graceful stop', () => {
     expect([code, suite.cases[0].status, suite.incidents], err).toEqual([1, 'passed', []])
   })
 
-  test('gives a server that ignores its signal SIGKILL after the grace period', async () => {
+  test('gives a server that ignores its signal SIGKILL after the grace period', { tags: 'deep' }, async () => {
     const { run } = operatedService({ nodes: 1, stop: { within: '200ms' } })
     const { code, err, suite } = await run(
       ['kill n1 as=graceful\n*SIGKILL*', 'restart n1', 'put a 1 timeout=30s'],

@@ -19,7 +19,7 @@ describe.runIf(process.platform === 'linux')("a service's queue", () => {
     expect(drainedTexts(result)).toEqual(['important', 'other'])
   })
 
-  test('gives back the jobs of a short lease and of a lost take, and a long lease ends with its receipt', async () => {
+  test('gives back the jobs of a short lease and of a lost take, and a long lease ends with its receipt', { tags: 'deep' }, async () => {
     const pushes = ['long', 'short', 'unseen'].map((text) => `> push mail ${text}`)
     const takes = ['> take mail for=10m', '*', '> take mail for=4s', '*', ...withLostAnswer('take mail for=4s')]
     const result = await runQueueLab('none', ...pushes, ...takes)
@@ -28,21 +28,21 @@ describe.runIf(process.platform === 'linux')("a service's queue", () => {
     expect(result.finalReads.at(-1)).toMatchObject({ f: 'queue', facts: { jobs: 0 } })
   })
 
-  test('is unknown if it refuses every done', async () => {
+  test('is unknown if it refuses every done', { tags: 'deep' }, async () => {
     expect(await runQueueLab('no-done', '> push mail one')).toMatchObject({ code: 4, check: { verdict: 'unknown' } })
   })
 
-  test('is drained before a reset', async () => {
+  test('is drained before a reset', { tags: 'deep' }, async () => {
     const result = await runQueueLab('dropped-job', ...HIDDEN_LOSS, '> reset', '*', '> push mail next timeout=20s')
     expect(result).toMatchObject({ code: 1, check: { verdict: 'invalid' } })
   })
 
-  test('is drained by a last line that cannot decide without it', async () => {
+  test('is drained by a last line that cannot decide without it', { tags: 'deep' }, async () => {
     const result = await runQueueLab('dropped-job', ...HIDDEN_LOSS, '> expect not queue', '> expect healthy within 20s')
     expect(result).toMatchObject({ code: 0, check: { verdict: 'invalid' } })
   })
 
-  test('is drained by the final check of a program, and not by its other checks', async () => {
+  test('is drained by the final check of a program, and not by its other checks', { tags: 'deep' }, async () => {
     const lab = await openLabFor({ mode: join(writeToyQueue('none'), 'toy.yaml'), baseDir: freshFolder(), patience: 4 })
     onTestFinished(() => lab.close())
     await must(lab, 'push mail one timeout=20s')
@@ -65,7 +65,7 @@ describe("Raft's queue", () => {
     return Math.round((check?.operations ?? 0) / operations.ok)
   }
 
-  test('is drained only if it has too many jobs to list them', async () => {
+  test('is drained only if it has too many jobs to list them', { tags: 'deep' }, async () => {
     expect([await operationsPerJob(listed), await operationsPerJob(unlisted)]).toEqual([1, 3])
   })
 })

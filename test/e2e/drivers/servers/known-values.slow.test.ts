@@ -71,7 +71,7 @@ describe.runIf(process.platform === 'linux')('the known values of a run', () => 
     expect(read(`${RUN}/nodes/a1.masked.log`)).toContain('SECRET and SECRET and SECRET and SECRET')
   })
 
-  it('include a password of a later command, and what the user declares', async () => {
+  it('include a password of a later command, and what the user declares', { tags: 'deep' }, async () => {
     const { dir, run, read, shown, writeLab } = project()
     appendFileSync(join(dir, '.env'), 'MASTERAUTH=lark-s20-meadow\n')
     writeLab(['> act n1 new-user', '*', ...Array(3).fill('> act n1 rotate\n*'), '> wait 1s', '> exec true mysql -pfinch-s19-harbour'])
@@ -81,7 +81,7 @@ describe.runIf(process.platform === 'linux')('the known values of a run', () => 
     expect(shown(MARK)).toEqual([])
   })
 
-  it('leave the recorded commands fit for a replay if one is a word of them', async () => {
+  it('leave the recorded commands fit for a replay if one is a word of them', { tags: 'deep' }, async () => {
     const { dir, read } = await runWithCommonPasswords()
     expect(read(`${RUN}/events.jsonl`)).toContain('act n1 SECRET')
     const { steps } = await readRecording(join(dir, RUN))

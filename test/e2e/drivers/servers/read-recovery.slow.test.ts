@@ -58,7 +58,7 @@ describeWith('redis', 'a read that has not recovered', () => {
 })
 
 describeWith('redis', 'a read is not blamed', () => {
-  it.concurrent('if it fails once on its old connection', LONG, async (context) => {
+  it.concurrent('if it fails once on its old connection', { ...LONG, tags: 'deep' }, async (context) => {
     const { out, outcome } = await runLab(context, { READER: 'reconnects' }, [...RESTART, 'restart apps'])
     expect(outcome, out).toEqual(PASSES)
   })

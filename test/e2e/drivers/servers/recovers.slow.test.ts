@@ -1,6 +1,8 @@
 /** Tests through the real command that what served before a fault must serve again, and that a refusal is never taken for lost data. */
+
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
+import { deepOnly } from '../../../depth.ts'
 import { skipIfStalled } from '../../../stalls.ts'
 import { ROOT } from '../../built-cli-runner.ts'
 import { onRefusingService } from './refusing-service.ts'
@@ -38,8 +40,10 @@ const OLD = { kind: 'key', key: 'old' }
 describe.runIf(process.platform === 'linux').concurrent('after a restart', { timeout: 300_000 }, () => {
   test.for([
     ['a node that refuses all requests', 'node', KEYS, {}, N2],
-    ['a node that refuses only writes', 'writes', KEYS, {}, N2],
-    ['a node that refuses only writes, in a lab with exec', 'writes', SEES_ALL, {}, N2],
+    ...deepOnly(
+      ['a node that refuses only writes', 'writes', KEYS, {}, N2],
+      ['a node that refuses only writes, in a lab with exec', 'writes', SEES_ALL, {}, N2],
+    ),
     ['a key that warms up for longer than the recovery time', 'warming', KEYS, {}, OLD],
   ])('%s did not recover', ([, ...rest], context) => expectFailure(context, ...rest))
 
@@ -55,8 +59,10 @@ describe.runIf(process.platform === 'linux').concurrent('after a restart', { tim
   ])('%s did not recover', { tags: 'deep' }, ([, ...rest], context) => expectFailure(context, ...rest))
 
   test.for([
-    ['a key that warms up in the raised recovery time', 'warming --set recovery-time=1m', KEYS, {}],
-    ['a node that the lab calls out of service', 'node --set out-of-service=n2', KEYS, {}],
+    ...deepOnly(
+      ['a key that warms up in the raised recovery time', 'warming --set recovery-time=1m', KEYS, {}],
+      ['a node that the lab calls out of service', 'node --set out-of-service=n2', KEYS, {}],
+    ),
     ['a leader that has become a follower, which never serves', 'leader', KEYS, {}],
   ])('%s passes', async ([, flags, steps, keys], context) => {
     expect(await run(context, flags, steps, { ...SHORT, ...keys })).toMatchObject({ code: 0, recovers: undefined, lost: 'valid' })
@@ -73,8 +79,10 @@ describe.runIf(process.platform === 'linux').concurrent('after a restart', { tim
 
   test.for([
     ['locks', ['lock', 'unlock'], 'lock printer', 'unlock', 'node'],
-    ['locks', ['lock', 'unlock'], 'lock printer', 'lock', 'key'],
-    ['queues', ['push', 'take', 'done', 'queue'], 'push mail hello', 'push', 'key'],
+    ...deepOnly(
+      ['locks', ['lock', 'unlock'], 'lock printer', 'lock', 'key'],
+      ['queues', ['push', 'take', 'done', 'queue'], 'push mail hello', 'push', 'key'],
+    ),
   ] as const)('a service of %s with %j that refuses one write did not recover: %s, %s', async ([, operations, step, f, kind], context) => {
     const start = ['node', join(ROOT, 'test/fixtures/coordination-service/server.mjs'), '{real}:{port.client}', '{dir}']
     const keys = { ...SHORT, nodes: 1, start, operations, check: undefined, env: { BUGS: `refuses-${f}` } }

@@ -42,7 +42,7 @@ async function reportOf(steps) {
 const countOf = (text, pattern) => text.match(pattern)?.length ?? 0
 
 describe.runIf(process.platform === 'linux')('the report of a noisy original run', () => {
-  test('has the stack of a crash, the lines before it, and the last actions with their output', async () => {
+  test('has the stack of a crash, the lines before it, and the last actions with their output', { tags: 'deep' }, async () => {
     const crash = ['act n1 crash\n*', 'expect unhealthy within 60s', 'restart n1']
     const { report, inFolder } = await reportOf([...moves(1, 100), ...chatter(3), ...moves(777, 1), ...crash])
     expect(report).toMatch(/act n1 move number=777 .*moved key k777/)

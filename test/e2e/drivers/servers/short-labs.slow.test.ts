@@ -1,4 +1,4 @@
-/** The short labs of `chaos` on a quiet server, on a correct one, and after a long round. */
+/** The short labs of `chaos` on a faulty server, on a quiet one, on a correct one, and after a long round. */
 import { readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { describe, expect, test } from 'vitest'
@@ -8,7 +8,17 @@ const CHAOS = 'chaos --mode ./service.yaml --seed 1 --rounds 1'
 const handover = (keys) => operatedService(keys, 'handover')
 
 describe.runIf(process.platform === 'linux')('short labs', { timeout: 1_500_000 }, () => {
-  test('find the bug of a server without a log, at a turn of its traffic', async () => {
+  test('find a bug at the last step of an action', async () => {
+    const { code, err, result, suite } = await handover().splitbrain(`${CHAOS} --set flaw=late --with-logs`)
+    expect([code, result.suites.length, suite.incidents[0]?.signature], err).toEqual([1, 1, expect.stringContaining('has no owner')])
+    expect(suite.testName).toMatch(/^chaos\.short-lab-/)
+    const [{ steps, covered, combinations }] = result.shortLabs
+    expect(steps.at(-1)).toContain('give up ownership')
+    expect(covered).toBeGreaterThan(0)
+    expect(covered).toBeLessThan(combinations)
+  })
+
+  test('find the bug of a server without a log, at a turn of its traffic', { tags: 'deep' }, async () => {
     const { code, err, result, suite } = await handover().splitbrain(`${CHAOS} --set flaw=late --set logs=nothing`)
     expect([code, suite.testName], err).toEqual([1, expect.stringMatching(/^chaos\.short-lab-/)])
     expect(result.shortLabs[0].steps.at(-1)).toMatch(/^turn 16 /)

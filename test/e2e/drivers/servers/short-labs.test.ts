@@ -1,4 +1,4 @@
-/** Faults at the steps of an action: the commands that wait for a step, and the short labs of `chaos`. */
+/** The commands that wait for a step of an action. */
 import { describe, expect, test } from 'vitest'
 import { operatedService } from './operated-service.ts'
 
@@ -35,17 +35,5 @@ describe.runIf(process.platform === 'linux')('the steps of an action', () => {
       'expect recovered within 1s',
     ])
     expect(code, err).toBe(4)
-  })
-
-  test('get a short lab each, of which one finds a bug at the last step', { timeout: 300_000 }, async () => {
-    const { code, err, result, suite } = await handover().splitbrain(
-      'chaos --mode ./service.yaml --set flaw=late --seed 1 --rounds 1 --with-logs',
-    )
-    expect([code, result.suites.length, suite.incidents[0]?.signature], err).toEqual([1, 1, expect.stringContaining('has no owner')])
-    expect(suite.testName).toMatch(/^chaos\.short-lab-/)
-    const [{ steps, covered, combinations }] = result.shortLabs
-    expect(steps.at(-1)).toContain('give up ownership')
-    expect(covered).toBeGreaterThan(0)
-    expect(covered).toBeLessThan(combinations)
   })
 })

@@ -33,12 +33,12 @@ for (const mode of ['redis', 'postgres'])
         expect([code, causes], out).toEqual([4, ['unused-database']])
       })
 
-    it('passes if it stores encoded batches', tier, async () => {
+    it('passes if it stores encoded batches', DEEP, async () => {
       const { code, out } = await runLab(mode, { USE: 'batches' }, LOAD, { within: '10s' })
       expect(code, out).toBe(0)
     })
 
-    it('passes with a cached list, although the lab checks its work between writes', tier, async () => {
+    it('passes with a cached list, although the lab checks its work between writes', DEEP, async () => {
       const { code, out } = await runLab(mode, { CACHE: '1' }, [WRITE, '> expect work-completes', WRITE, '> expect work-completes'])
       expect(code, out).toBe(0)
     })
@@ -83,7 +83,7 @@ describeWith('postgres', 'an application that acknowledges a failed commit', () 
     ...[`> exec until ${isInCommit}; do sleep 0.02; done; rm slow`, '> kill n1', '> promote n2', '> load stop'],
   ]
   for (const [rpo, options] of [
-    ['1m', SLOW],
+    ['1m', DEEP],
     ['none', DEEP],
   ] as const)
     it(`fails with the rpo ${rpo}, and replication is not blamed`, options, async () => {

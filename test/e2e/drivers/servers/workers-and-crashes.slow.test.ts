@@ -66,7 +66,7 @@ describe.runIf(process.platform === 'linux').concurrent('an application', () => 
     expect(code, out).toBe(exitCode)
   })
 
-  it('is restarted after a crash, and held to bounds', async (context) => {
+  it('is restarted after a crash, and held to bounds', { tags: 'deep' }, async (context) => {
     const { code, out, suite } = await runLab({ restart: 'always' }, [
       ...['> expect outage < 1s within 1ms', 'unknown *', WRITE, '> expect hung = 0', '> expect crashes = 0'],
       ...[bug('hang'), '> write timeout=2s', 'unknown timeout*', '> expect hung = 1'],
@@ -156,16 +156,16 @@ describe.runIf(process.platform === 'linux').concurrent('an application that is 
     ])
 
   for (const [name, atStart, options] of [
-    ['exits', 'exit 1', {}],
+    ['exits', 'exit 1', DEEP],
     ['waits', 'while [ -e down ]; do sleep 0.05; done', DEEP],
-    ['listens, and then exits', 'echo crash > failed.txt.bug; export ORDERS=failed.txt', {}],
+    ['listens, and then exits', 'echo crash > failed.txt.bug; export ORDERS=failed.txt', DEEP],
   ])
     it(`passes if it ${name}`, options, async () => {
       const { code, out, suite } = await deploy(atStart)
       expect([code, suite.crashes ?? 0, suite.incidents], out).toEqual([0, 0, []])
     })
 
-  it('fails if it comes up, and never works', async () => {
+  it('fails if it comes up, and never works', { tags: 'deep' }, async () => {
     const { code, out, suite } = await deploy('echo broken-a1 > failed.txt.bug; export ORDERS=failed.txt')
     expect([code, suite.diagnoses], out).toMatchObject([1, [{ cause: 'failed-start' }]])
   })

@@ -23,7 +23,7 @@ test('a pipe gets the answer of "load stop" and its table as comments, and the r
   expect(section).toContain(`p99 ${dueMs} ms`)
 })
 
-test('the table of several modes counts conflicts as "load stop" does', async () => {
+test('the table of several modes counts conflicts as "load stop" does', { tags: 'deep' }, async () => {
   const { out, suites } = await runLab('mode: [raft, dynamo]\nchecks: none', ['load start keys=1', 'wait 1s', 'load stop'])
   const { ok, fail, conflicts } = suites[0].operations
   expect(conflicts).toBeGreaterThan(0)
@@ -40,7 +40,7 @@ test('the comparison marks the p99 of an overloaded configuration as a lower bou
   expect(out).toMatch(/^raft.*\n?.* >1\.\ds/m)
 })
 
-test('rate=0 says that there is no limit', async () => {
+test('rate=0 says that there is no limit', { tags: 'deep' }, async () => {
   const { suites } = await runLab('mode: raft\nnodes: 3', ['load start rate=0\nok *no limit*', 'wait 300ms', 'load stop'])
   expect(suites[0].status).toBe('passed')
 })

@@ -50,7 +50,7 @@ test('leave removes a dead node and warns of data loss; the suggested undo works
   expect(await say(lab, 'get cart timeout=10s')).toBe('eggs')
 })
 
-test('a pending leave ends when the node is removed, and does not affect it after it rejoins', async () => {
+test('a pending leave ends when the node is removed, and does not affect it after it rejoins', { tags: 'deep' }, async () => {
   await must(lab, 'partition n3 | rest')
   const leaving = lab.do('leave n3')
   await eventually(() => expect(lab.run.leaving.isDraining('n3')).toBe(true))

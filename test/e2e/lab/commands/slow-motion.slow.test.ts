@@ -94,7 +94,7 @@ test('a stale read of a known-bad variant is found in slow motion', async () => 
   expect((await lab.check('linearizable')).verdict).toBe('invalid')
 })
 
-test('reset keeps the speed, and the time limit of a lab file counts lab time', async () => {
+test('reset keeps the speed, and the time limit of a lab file counts lab time', { tags: 'deep' }, async () => {
   const folder = freshFolder()
   const block = '> speed 1/1000\n> wait 7ms\n> reset\n> speed\n1/1000\n> speed 1\n> put city Oslo timeout=10s\n'
   writeFileSync(join(folder, 'slow.md'), `---\nmode: raft\nnodes: 1\nlimit: 6s\n---\n# Slow\n\`\`\`lab\n${block}\`\`\`\n`)

@@ -67,7 +67,7 @@ test('pending and drop name a message before the heartbeat in its datagram', asy
   expect(stdout).toContain('the network loses #2 n1 to n2: copy+1')
 })
 
-test('a step does not take a stalled node for an idle one', async () => {
+test('a step does not take a stalled node for an idle one', { tags: 'deep' }, async () => {
   const { lab, put } = await pausedWrite()
   const pid = lab.run.cluster.pids().get('n2') ?? expect.fail('n2 has no process')
   process.kill(pid, 'SIGSTOP')
@@ -95,7 +95,7 @@ test('a lab file that waits for stopped time fails with the reason', async () =>
 })
 
 for (const [mode, command, labels, tags] of [
-  ['primary', 'put city Oslo', ['open-session', 'ship', 'shipped'], []],
+  ['primary', 'put city Oslo', ['open-session', 'ship', 'shipped'], ['deep']],
   ['dynamo', 'put city Oslo', ['please-resend'], ['deep']],
   ['chord', 'survey lookups=20 via=n1', ['route', 'routed'], ['deep']],
   ['pbft', 'put city Oslo', ['prepare'], ['deep']],

@@ -1,7 +1,9 @@
 /** Asks `why` after each kind of fault. Its answer must name that fault, within a terminal of 80 columns. */
+
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
+import { sampled } from '../../../depth.ts'
 import { give, withRun } from '../../browser-lab/node-runs.ts'
 import { freshFolder, ROOT, runBuilt } from '../../built-cli-runner.ts'
 import { withChallenge } from '../../course/challenge-student.ts'
@@ -19,28 +21,30 @@ function answerAfter(mode: string, lines: string) {
 }
 
 describe('a request', () => {
-  it.each([
-    ['raft', 'put a 2', 'answered', 'arrived', 'faults   none'],
-    ['raft', 'kill followers; put a 2', 'refused', 'arrived down', 'down (kill)'],
-    ['raft', 'sleep all; put a 2; wake all', 'unanswered', 'asleep', 'n1 n2 n3 asleep'],
-    ['raft', 'link all | all delay=40ms; put a 2', 'answered', 'arrived delayed', 'delay=40ms'],
-    ['raft', 'disk followers slow=90ms; put a 2', 'answered', 'arrived', '(disk slow 90 ms)'],
-    ['raft', 'wipe n2 n3; restart n2 n3; wait 4s; get a', 'refused', 'arrived', 'n2 n3 lost disk (wipe)'],
-    ['raft', 'wipe follower; recover; wait 5s; get a', 'answered', 'arrived', 'faults   none'],
-    ['dynamo', 'cut rest -> n1; put a 2 via=n1; heal', 'answered', 'arrived lost', 'lost: cut n2 n3 -> n1'],
-    ['dynamo', 'partition n1 | rest; put a 2 via=n1', 'answered', 'arrived lost', 'lost: partition n1 | n2 n3'],
-    ['dynamo', 'link n1 | rest loss=100%; put a 2 via=n1', 'answered', 'arrived lost', 'loss=100%'],
-    ['dynamo', 'cut n1 -> clients; put a 2 via=n1', 'answer-missed', 'arrived lost', 'lost: cut n1 -> c0'],
-    ['dynamo', 'kill n2 n3; wait 3s; get a via=n1', 'answered', 'arrived', 'n2 n3 down (kill)'],
-    ['dynamo', 'link n1 -> n2 n3 corrupt=100%; put a 2 via=n1', 'answered', 'arrived', 'damaged message'],
-    ['dynamo', 'disk n3 slow=200ms; put a 2 w=3 via=n1', 'answered', 'arrived', ' n3 -> n1: replicated'],
-    ['dynamo', 'hold c0 -> all; put a 2', 'not-delivered', 'held', 'hold c0 -> '],
-    ['dynamo', 'hold n1 -> rest; put a 2 via=n1', 'answered', 'arrived held', 'hold n1 -> n2 n3'],
-    ['pbft', 'isolate n1; put a 2 via=n1 timeout=100ms', 'not-sent', '', 'none to n1'],
-    ['dynamo', 'isolate n1; put a 2 via=n1', 'not-delivered', 'lost', 'lost: isolate n1'],
-    ['dynamo', 'disk n2 n3 full; put a 2 via=n1', 'answered', expect.stringContaining('arrived'), 'n2 n3 disk full'],
-    ['dynamo', 'kill n3; wait 10s; restart n3; wait 10s; put a 2 via=n1', 'answered', 'arrived', 'faults   none'],
-  ])('in %s mode after "%s"', async (mode, lines, reason, fates, fault) => {
+  it.each(
+    sampled(4, [
+      ['raft', 'put a 2', 'answered', 'arrived', 'faults   none'],
+      ['raft', 'kill followers; put a 2', 'refused', 'arrived down', 'down (kill)'],
+      ['raft', 'sleep all; put a 2; wake all', 'unanswered', 'asleep', 'n1 n2 n3 asleep'],
+      ['raft', 'link all | all delay=40ms; put a 2', 'answered', 'arrived delayed', 'delay=40ms'],
+      ['raft', 'disk followers slow=90ms; put a 2', 'answered', 'arrived', '(disk slow 90 ms)'],
+      ['raft', 'wipe n2 n3; restart n2 n3; wait 4s; get a', 'refused', 'arrived', 'n2 n3 lost disk (wipe)'],
+      ['raft', 'wipe follower; recover; wait 5s; get a', 'answered', 'arrived', 'faults   none'],
+      ['dynamo', 'cut rest -> n1; put a 2 via=n1; heal', 'answered', 'arrived lost', 'lost: cut n2 n3 -> n1'],
+      ['dynamo', 'partition n1 | rest; put a 2 via=n1', 'answered', 'arrived lost', 'lost: partition n1 | n2 n3'],
+      ['dynamo', 'link n1 | rest loss=100%; put a 2 via=n1', 'answered', 'arrived lost', 'loss=100%'],
+      ['dynamo', 'cut n1 -> clients; put a 2 via=n1', 'answer-missed', 'arrived lost', 'lost: cut n1 -> c0'],
+      ['dynamo', 'kill n2 n3; wait 3s; get a via=n1', 'answered', 'arrived', 'n2 n3 down (kill)'],
+      ['dynamo', 'link n1 -> n2 n3 corrupt=100%; put a 2 via=n1', 'answered', 'arrived', 'damaged message'],
+      ['dynamo', 'disk n3 slow=200ms; put a 2 w=3 via=n1', 'answered', 'arrived', ' n3 -> n1: replicated'],
+      ['dynamo', 'hold c0 -> all; put a 2', 'not-delivered', 'held', 'hold c0 -> '],
+      ['dynamo', 'hold n1 -> rest; put a 2 via=n1', 'answered', 'arrived held', 'hold n1 -> n2 n3'],
+      ['pbft', 'isolate n1; put a 2 via=n1 timeout=100ms', 'not-sent', '', 'none to n1'],
+      ['dynamo', 'isolate n1; put a 2 via=n1', 'not-delivered', 'lost', 'lost: isolate n1'],
+      ['dynamo', 'disk n2 n3 full; put a 2 via=n1', 'answered', expect.stringContaining('arrived'), 'n2 n3 disk full'],
+      ['dynamo', 'kill n3; wait 10s; restart n3; wait 10s; put a 2 via=n1', 'answered', 'arrived', 'faults   none'],
+    ]),
+  )('in %s mode after "%s"', async (mode, lines, reason, fates, fault) => {
     const { status, facts, value } = await answerAfter(mode, `put a 1; ${lines}; why`)
     expect({ status, facts }).toEqual({ status: 'ok', facts: { reason, fates, gaps: '' } })
     expect(value).toContain(fault)
@@ -116,14 +120,14 @@ describe("a lab file with a user's protocol", () => {
     `---\nmode: ${CHAIN}\nnodes: 3\nseed: 1\n---\n\`\`\`lab\n> load start rate=50/s\n> wait 1s\n> put a 1\n${why}> kill n3\n> wait 4s\n${why}> recover\n> load stop\n\`\`\`\n`
   const [plain, asked] = [lab(text('')), lab(text('> why\n> why failed\n> why slowest\n'))]
 
-  it('has the same hash with and without why', async () => {
+  it('has the same hash with and without why', { tags: 'deep' }, async () => {
     const [a, b] = [await plain(), await asked()]
     expect(a.simulated.hash).toMatch(/^[0-9a-f]{16}$/)
     expect(b.simulated.hash).toBe(a.simulated.hash)
   })
 })
 
-it("explains a request to a user's protocol on real processes, in a pipe", async () => {
+it("explains a request to a user's protocol on real processes, in a pipe", { tags: 'deep' }, async () => {
   const { out } = await runBuilt(['--mode', CHAIN, '--nodes', '3'], 'put a 1\nkill n3\nput a 2\nrestart n3\nwhy\n', freshFolder())
   expect(out).toMatch(/n1 -> n2: update.*\n(?:.*\n)*.*n2 -> n3: update.* n3 was down/)
 })

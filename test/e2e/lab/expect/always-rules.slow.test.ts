@@ -47,7 +47,9 @@ test('a rule with a grace period fails when the period expires, even after the r
   expect(broken).toHaveLength(1)
 })
 
-test('a rule on a node that is dead at the end is valid if it held while observable, unknown if never observable', async () => {
+test('a rule on a node that is dead at the end is valid if it held while observable, unknown if never observable', {
+  tags: 'deep',
+}, async () => {
   const { lab, broken } = await ready()
   await must(lab, 'put x 1 timeout=10s', 'expect commit(all) >= 1', 'always commit(n1) >= 1')
   await must(lab, 'kill n1', 'always role(dead) = leader')
@@ -74,7 +76,7 @@ test('a checker rule is evaluated when the lab closes, and is unknown for an emp
   expect(broken).toMatchObject([{ text: expect.stringContaining('UNKNOWN always linearizable: linearizable is unknown'), failed: true }])
 })
 
-test('a rule about nodes is resolved when it is armed and survives a reset', async () => {
+test('a rule about nodes is resolved when it is armed and survives a reset', { tags: 'deep' }, async () => {
   const { lab, broken } = await ready()
   await must(lab, 'always commit(n1) >= 0', 'always failed = 0', 'reset nodes=1', 'expect healthy within 20s')
   expect(broken).toEqual([])
@@ -85,7 +87,7 @@ test('a rule about nodes is resolved when it is armed and survives a reset', asy
   expect(await say(lab, 'always role(asleep) = leader')).toBe('refused: no node is asleep')
 })
 
-test('a session saves the outcome of its rules, and each run its own violations', async () => {
+test('a session saves the outcome of its rules, and each run its own violations', { tags: 'deep' }, async () => {
   const { lab, broken } = await ready()
   const first = lab.folder
   await must(lab, 'always failed = 0', 'always leaders <= 1', 'kill follower')

@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { everyNth, SLOW } from '../../../quick-tier.ts'
+import { everyNth, quickOr } from '../../../quick-tier.ts'
 import { freshFolder, ROOT, runBuilt } from '../../built-cli-runner.ts'
 import { simulatedTable } from '../../simulated-table.ts'
 
@@ -37,11 +37,14 @@ const RAFT = ['mode: raft', 'nodes: 3']
 const DYNAMO = ['mode: dynamo', 'nodes: 3', 'quorum: strict']
 const LONE_READ = 'get k via=n3; =fail no-quorum'
 
-test.each(everyNth(13, RUNS))('%s exits with %s', async (line, exitCode) => {
+for (const [line, exitCode] of everyNth(13, RUNS)) {
   const [command, file, ...flags] = line.split(' ')
-  const { code, out } = await runBuilt([command, join(FOLDER, file), ...flags])
-  expect(code, out).toBe(Number(exitCode))
-})
+  const result = command === 'run' && add(readFileSync(join(FOLDER, file), 'utf8'))
+  test(`${line} exits with ${exitCode}`, async () => {
+    if (result) expect((await result()).status).toBe({ 0: 'passed', 1: 'failed', 4: 'unknown' }[exitCode])
+    else expect((await runBuilt([command, join(FOLDER, file), ...flags])).code).toBe(Number(exitCode))
+  })
+}
 
 describe('a wait that expect adds leaves time for', () => {
   const cases = [
@@ -93,7 +96,7 @@ describe('results', () => {
     expect(aboveSections).toContain('at most one leader in each term')
   })
 
-  test('print "not-watched" for a lab that passed only if they are verbose', SLOW, async () => {
+  test('print "not-watched" for a lab that passed only if they are verbose', { tags: 'deep' }, async () => {
     const printed = async (...flags) =>
       (await runBuilt(['run', join(FOLDER, 'c1-request-ends-the-watch.md'), '--simulated', '--seed', '1', ...flags], '', freshFolder())).out
     expect(await printed()).not.toContain('[not-watched]')
@@ -111,16 +114,19 @@ describe('results', () => {
     ({ suite }) => expect(suite.cases[0].commands.at(-1).facts?.waitedFor).toBe('load stop'),
   )
 
-  test('name the waits before a failure, at the line that failed', SLOW, async () => {
+  test('name the waits before a failure, at the line that failed', { tags: 'deep' }, async () => {
     const { suite } = await runFile(join(FOLDER, 'a1-wait-outlasts-partition-passes.md'))
     expect(suite.notes).toContainEqual(
       expect.objectContaining({ code: 'added-waits', line: 12, message: expect.stringContaining('line 11') }),
     )
   })
 
-  test.skipIf(SLOW.skip).each(['c1-request-ends-the-watch.md', 'c2-stale-after-restart.md'])('say that %s is not watched', async (file) => {
-    expect(await runFile(join(FOLDER, file))).toMatchObject({ code: 0, notes: ['not-watched'] })
-  })
+  for (const file of quickOr([], ['c1-request-ends-the-watch.md', 'c2-stale-after-restart.md'])) {
+    const result = add(readFileSync(join(FOLDER, file), 'utf8'))
+    test(`say that ${file} is not watched`, async () => {
+      expect(outcomeOf(await result())).toMatchObject({ status: 'passed', notes: ['not-watched'] })
+    })
+  }
 
   const cases = [
     ['is unknown if it asks for a check but sends no request', [...RAFT, 'checks: linearizable'], 'kill leader', 'unknown'],

@@ -1,5 +1,7 @@
 /** Tests that no claim on a latency passes silently through an outage, and that calm labs get no warning. */
+
 import { expect, test } from 'vitest'
+import { sampled } from '../../../depth.ts'
 import { simulatedTable } from '../../simulated-table.ts'
 
 const add = simulatedTable('--seed', '1', '--no-strict')
@@ -157,7 +159,7 @@ const LABS = {
   ],
 }
 
-for (const [name, steps] of Object.entries(LABS)) {
+for (const [name, steps] of sampled(3, Object.entries(LABS))) {
   const commands = steps.map((step) => `> ${typeof step === 'string' ? step : step.step}`)
   const head = ['---', 'mode: raft', 'nodes: 3', '---', '```lab']
   const lineOf = (at: number) => [...head, ...commands.slice(0, at)].join('\n').split('\n').length + 1

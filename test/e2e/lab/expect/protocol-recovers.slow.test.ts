@@ -1,7 +1,9 @@
 /** Tests through the real command that a node of a user's protocol must serve again after a fault, unless it never did. */
+
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import { deepOnly } from '../../../depth.ts'
 import { freshFolder, ROOT, runBuilt } from '../../built-cli-runner.ts'
 import { simulatedTable } from '../../simulated-table.ts'
 
@@ -22,10 +24,12 @@ test.for([
   ['refuses reads', labOf('reads')],
   ['refuses writes', labOf('writes', 2_000, [SAME_KEY])],
   ['refuses a write that two others accept', labOf('writes', 2_000, [OTHER_KEY], THREE_NODES)],
-  ['refuses writes after a setting was changed back', labOf('writes', 2_000, ['set frozen=on', 'set frozen=off', SAME_KEY])],
-  ['refuses writes that it served under a changed setting', labOf('none', 2_000, ['set flaw=writes', SAME_KEY])],
+  ...deepOnly(
+    ['refuses writes after a setting was changed back', labOf('writes', 2_000, ['set frozen=on', 'set frozen=off', SAME_KEY])],
+    ['refuses writes that it served under a changed setting', labOf('none', 2_000, ['set flaw=writes', SAME_KEY])],
+  ),
   ['hangs', labOf('hangs')],
-  ['warms up for longer than the stated time', labOf('warming')],
+  ...deepOnly(['warms up for longer than the stated time', labOf('warming')]),
 ])('a node that %s did not recover', async ([, result]) => {
   expect((await result()).checks.filter(({ passed }) => !passed)).toMatchObject([
     { name: 'recovers', verdict: 'invalid', kind: 'node', why: expect.stringMatching(/^n2 did not recover.*recovers\.withinMs/) },
@@ -35,18 +39,18 @@ test.for([
 
 test.for([
   ['has no flaw', labOf('none')],
-  ['has no flaw and two peers', labOf('none', 2_000, [OTHER_KEY], THREE_NODES)],
+  ...deepOnly(['has no flaw and two peers', labOf('none', 2_000, [OTHER_KEY], THREE_NODES)]),
   ['leaves its key to one other node', labOf('writes', 2_000, [OTHER_KEY])],
   ['refuses writes because of a setting', labOf('none', 2_000, [SAME_KEY], { lastSteps: ['set frozen=on'] })],
   ['never serves', labOf('never-serves')],
-  ['warms up in the stated time', labOf('warming', 20_000)],
+  ...deepOnly(['warms up in the stated time', labOf('warming', 20_000)]),
 ])('a node that %s passes', async ([, result]) => {
   const { checks } = await result()
   expect(checks.filter(({ passed }) => !passed)).toEqual([])
   expect(checks.find(({ name }) => name === 'linearizable').verdict).toBe('valid')
 })
 
-test('a round of chaos that does not recover names the setting that allows longer', { timeout: 120_000 }, async () => {
+test('a round of chaos that does not recover names the setting that allows longer', { tags: 'deep', timeout: 120_000 }, async () => {
   const dir = freshFolder()
   writeFileSync(join(dir, 'mine.js'), PROTOCOL)
   const command = 'chaos --mode ./mine.js --set flaw=writes --faults kill --simulated --seed 1 --rounds 1 --json -'

@@ -1,7 +1,9 @@
 /** Stalls labs that run in real time. A failure that the stall caused has no verdict, and every other failure stands. */
+
 import { describe, expect, test } from 'vitest'
 import { SIGNIFICANT_STALL_MS, stalledMs } from '../../../../src/report/stalls.ts'
 import { exit } from '../../../../src/util/exit-code-table.ts'
+import { deepOnly } from '../../../depth.ts'
 import { isStalled } from '../../../harness/stalls.mjs'
 import { describeWith } from '../../../needs.ts'
 import { skipIfStalled } from '../../../stalls.ts'
@@ -30,9 +32,19 @@ function expectFailure({ exitCode, out, suite }, context) {
   expect(exitCode, out).toBe(exit.failed)
 }
 
+/** `lab/expect/without-lost-time.test.ts` tests the rules by tables, and the deep round runs the other cases. */
+const IN_CI = [
+  'a timeout',
+  'a wrong answer',
+  'a timeout without a majority',
+  'a claim that the faults rule out',
+  'timeouts of an outage that is over',
+]
+const casesOf = (table) => Object.entries(table).flatMap((row) => (IN_CI.includes(row[0]) ? [row] : deepOnly(row)))
+
 describe.concurrent('no verdict', () => {
   test.for(
-    Object.entries({
+    casesOf({
       'a timeout': [SLOW_LINK, TIMEOUT],
       'a timeout beside a fault that the cluster survives': ['kill follower', SLOW_LINK, TIMEOUT],
       'a missed deadline': ['load start clients=1 rate=20/s', 'mark', ...STALL_SOON, 'expect acked >= 30 within 2500ms'],
@@ -49,7 +61,7 @@ describe.concurrent('no verdict', () => {
 
 describe.concurrent('the failure stands', () => {
   test.for(
-    Object.entries({
+    casesOf({
       'a wrong answer': [...STALL_NOW, 'get city timeout=30s', '=Bergen'],
       'a wrong value of a replica': [...STALL_SOON, 'expect local(city, all) = Bergen within 1s'],
       'a timeout without a majority': ['kill followers', TIMEOUT],
@@ -71,7 +83,7 @@ describe.concurrent('the failure stands', () => {
     }),
   )('%s', async ([, steps], context) => expectFailure(await exitCodeOf(RAFT, steps), context))
 
-  test("a checker's violation", async () => {
+  test("a checker's violation", { tags: 'deep' }, async () => {
     const stale = [
       'put seat free w=3 timeout=30s',
       'partition n1 n2 | n3',
@@ -84,7 +96,7 @@ describe.concurrent('the failure stands', () => {
   })
 })
 
-describe.concurrent('the final checks of a lab that a stall has ended', () => {
+describe.concurrent('the final checks of a lab that a stall has ended', { tags: 'deep' }, () => {
   const front = ['mode: dynamo', 'nodes: 3', 'w: 2', 'r: 1', 'real-time: true']
   const violate = ['put a 1 as=c1 timeout=30s', 'put a 2 as=c2 timeout=30s', 'get a timeout=30s']
   const stall = [SLOW_LINK, TIMEOUT]
@@ -104,7 +116,7 @@ describe.concurrent('the final checks of a lab that a stall has ended', () => {
   })
 })
 
-describe.concurrent('stalls that never end', () => {
+describe.concurrent('stalls that never end', { tags: 'deep' }, () => {
   test.for([
     ['excuse a deadline that is still missed', [...STALL_SOON, 'expect local(city, all) = Bergen within 1s'], exit.unknown],
     ['do not excuse a lost majority', ['kill followers', ...STALL_SOON, 'expect leaders = 1 for 5s'], exit.failed],
@@ -126,7 +138,7 @@ test('under dilation, the little lab time that a stall takes can account for a l
   expect(exitCode, out).toBe(exit.unknown)
 })
 
-test('short stalls add up', async () => {
+test('short stalls add up', { tags: 'deep' }, async () => {
   const steps = [...READY, ...STALL_SOON, 'expect local(city, all) = Bergen within 3s']
   const { exitCode, out } = await runStalled({ front: [...RAFT, 'checks: none'], steps, stallMs: 150, runMs: 30 })
   expect(exitCode, out).toBe(exit.unknown)
@@ -136,7 +148,7 @@ describeWith('redis', 'real servers', () => {
   test.for([
     ['a timeout has no verdict', [SLOW_LINK, TIMEOUT], exit.unknown],
     ['an outage stands', ['sleep all', TIMEOUT], exit.failed],
-  ] as const)('%s', async ([, steps, expected]) => {
+  ] as const)('%s', { tags: 'deep' }, async ([, steps, expected]) => {
     const { exitCode, out } = await exitCodeOf(['mode: redis'], steps)
     expect(exitCode, out).toBe(expected)
   })

@@ -75,7 +75,7 @@ describe('a lab in Dynamo mode', () => {
     expect(await say(lab, 'expect not used ring')).toMatch(/^fail expected: .* ring was used/)
   })
 
-  it('written data survives nodes joining and leaving', async () => {
+  it('written data survives nodes joining and leaving', { tags: 'deep' }, async () => {
     expect(await say(lab, 'join n6 seed=n2')).toBe('ok n6 joined through n2; undo: leave n6')
     await must(
       lab,
@@ -101,7 +101,7 @@ describe('a lab in Dynamo mode', () => {
     await must(lab, 'join $away', 'expect healthy within 20s')
   })
 
-  it('a load runs the operations that the mode supports, and its history can be checked', async () => {
+  it('a load runs the operations that the mode supports, and its history can be checked', { tags: 'deep' }, async () => {
     await must(lab, 'load start mix=put:50,get:50,append:10 keys=10 clients=3', 'expect acked(l1) >= 5 within 10s', 'load stop')
     await must(lab, 'expect converged within 30s', 'check')
     expect([...lab.run.history.events()].some(({ client, lineage }) => client === 'l1' && lineage?.made !== undefined)).toBe(true)
@@ -175,7 +175,7 @@ describe('from TypeScript', () => {
 })
 
 describe('one lab file in two modes', () => {
-  it("runs once per mode with that mode's settings and blocks, and ends with the verdicts side by side", async () => {
+  it("runs once per mode with that mode's settings and blocks, and ends with the verdicts side by side", { tags: 'deep' }, async () => {
     const text = `---
 mode: [raft, dynamo]
 nodes: 3

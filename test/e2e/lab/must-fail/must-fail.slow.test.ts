@@ -13,20 +13,7 @@ import { EARLY_CLAIMS, type FailingLab, LINK_FAULTS, RULES, STALE_PASSES, SUBJEC
 
 const SERVICE = 'ports: { client: 17080 }\nnodes: 1\nenv: { HOST: "{real}", PORT: "{port.client}" }\nstart: [node, ./app.mjs]\n'
 /** These run on real processes in every round of CI, and the others in the deep round. */
-const REAL_IN_CI = [
-  'healthy',
-  'local',
-  'hung',
-  'verdict',
-  'for',
-  'always',
-  'leaders',
-  'hints',
-  'a successor',
-  'a latency',
-  'a partition that is healed at once',
-  'a slow disk without a write',
-]
+const REAL_IN_CI = ['healthy', 'local', 'hung', 'verdict', 'for', 'always', 'leaders', 'a partition that is healed at once']
 
 interface Outcome {
   readonly suite: SuiteResult

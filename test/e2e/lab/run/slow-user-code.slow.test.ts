@@ -6,6 +6,7 @@ import { execa } from 'execa'
 import { expect, test } from 'vitest'
 import { exit } from '../../../../src/util/exit-code-table.ts'
 import { isAlive } from '../../../cluster/is-alive.ts'
+import { deepOnly } from '../../../depth.ts'
 import { skipIfStalled } from '../../../stalls.ts'
 import { until } from '../../../wait.ts'
 import { COMMAND, freshFolder, ROOT } from '../../built-cli-runner.ts'
@@ -34,21 +35,16 @@ async function run(args, env = {}) {
 
 test.for([
   'timeout.md',
-  'latency.md',
-  'throughput.md',
-  'row.md',
+  ...deepOnly('latency.md', 'throughput.md', 'row.md'),
   'client.md',
-  'load-client.md',
-  'late.md',
-  'latency.md --real-time',
-  'client.md --real-time',
+  ...deepOnly('load-client.md', 'late.md', 'latency.md --real-time', 'client.md --real-time'),
 ])('%s fails', async (args, context) => {
   const { exitCode, suite } = await run(args.split(' '))
   skipIfStalled(suite, context)
   expect(exitCode, JSON.stringify(suite.cases)).toBe(exit.failed)
 })
 
-test.for(['row', 'workload', 'describe', 'always'])('a %s function that blocks is timed as a handler', async (name) => {
+test.for(['row', ...deepOnly('workload', 'describe', 'always')])('a %s function that blocks is timed as a handler', async (name) => {
   const cwd = freshFolder()
   const source = readFileSync(join(ROOT, 'test/fixtures/slow-code/callbacks.js'), 'utf8')
   writeFileSync(join(cwd, 'slow.js'), source.replace("SLOW = 'row'", `SLOW = '${name}'`))
@@ -59,7 +55,7 @@ test.for(['row', 'workload', 'describe', 'always'])('a %s function that blocks i
   expect(readFileSync(resolve(cwd, suite.folder, 'events.jsonl'), 'utf8')).toContain('"slow-handler"')
 })
 
-test('a slow handler gets a note only where the system does not report waits for a processor', async () => {
+test('a slow handler gets a note only where the system does not report waits for a processor', { tags: 'deep' }, async () => {
   const { exitCode, suite } = await run(['patient.md'], { SPLITBRAIN_PROC: '/missing' })
   expect([exitCode, suite.notes[0].code]).toEqual([exit.passed, 'unmeasured-wait'])
   if (process.platform === 'linux') expect((await run(['patient.md'])).suite.notes).toBeUndefined()

@@ -1,4 +1,5 @@
 /** Tests what lab time waits for, and what it must not wait for. */
+
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -8,6 +9,7 @@ import type { Lab } from '../../../../src/lab/lab.ts'
 import { significantStalls } from '../../../../src/report/stalls.ts'
 import type { LabRequest } from '../../../../src/runner/open-lab.ts'
 import { exit } from '../../../../src/util/exit-code-table.ts'
+import { deepOnly } from '../../../depth.ts'
 import { must, openSmall } from '../../../lab/real-lab.ts'
 import { until } from '../../../wait.ts'
 import { freshFolder, runBuilt } from '../../built-cli-runner.ts'
@@ -58,7 +60,7 @@ test('in real time, the same stall causes an election', async () => {
   expect(lab.dilation.lagMs).toBe(0)
 })
 
-test('time reaches its floor for a node that stays silent, says so, and then goes on without it', async () => {
+test('time reaches its floor for a node that stays silent, says so, and then goes on without it', { tags: 'deep' }, async () => {
   const lab = await open()
   const leader = leaderOf(lab)
   await whileStopped(lab, leader, () => must(lab, `expect leader != ${leader} within 20s`))
@@ -85,7 +87,7 @@ test("a handler that loops causes a timeout, which fails the lab and is not the 
   expect(suite.dilation?.reachedFloor).toBeUndefined()
 })
 
-test('a load at rate=max runs in real time, and a limited one does not', async () => {
+test('a load at rate=max runs in real time, and a limited one does not', { tags: 'deep' }, async () => {
   const lab = await open()
   const lagOfStall = async (): Promise<number> => {
     await must(lab, 'wait 300ms')
@@ -100,20 +102,20 @@ test('a load at rate=max runs in real time, and a limited one does not', async (
   expect(await lab.do('load stop')).toMatchObject({ status: 'ok', note: expect.stringContaining('lab time') })
 })
 
-test.for([
-  ['the flag', [], ['--real-time']],
-  ['the front matter', ['real-time: true'], []],
-] as const)('%s switches the waiting off, also after a reset', async ([, front, flags]) => {
-  const steps = ['reset', `put ${STALL_KEY} 1 timeout=60s`]
-  const { exitCode, out, suite } = await runStalled({
-    front: ['mode: raft', 'nodes: 1', 'checks: none', ...front],
-    steps,
-    stallMs: 1_000,
-    flags,
-  })
-  expect([exitCode, suite.dilation], out).toEqual([exit.passed, undefined])
-  expect(suite.reproduce).toContain('--real-time')
-})
+test.for([['the flag', [], ['--real-time']], ...deepOnly(['the front matter', ['real-time: true'], []])] as const)(
+  '%s switches the waiting off, also after a reset',
+  async ([, front, flags]) => {
+    const steps = ['reset', `put ${STALL_KEY} 1 timeout=60s`]
+    const { exitCode, out, suite } = await runStalled({
+      front: ['mode: raft', 'nodes: 1', 'checks: none', ...front],
+      steps,
+      stallMs: 1_000,
+      flags,
+    })
+    expect([exitCode, suite.dilation], out).toEqual([exit.passed, undefined])
+    expect(suite.reproduce).toContain('--real-time')
+  },
+)
 
 test.for([undefined, true])('with realTime: %s, a lab of the API has a lease only if it waits, and leaves none', async (realTime) => {
   const lab = await openLab({ nodes: 1, realTime, baseDir: freshFolder() })

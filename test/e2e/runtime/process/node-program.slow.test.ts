@@ -225,7 +225,7 @@ describe('a node process: lifecycle', () => {
     await node.kill()
   })
 
-  it('woken with an overdue timer, drains queued messages first and starts no needless election', async () => {
+  it('woken with an overdue timer, drains queued messages first and starts no needless election', { tags: 'deep' }, async () => {
     const node = await bench.start(bench.dataDir())
     bench.say({ type: 'beat' })
     await until('the first beat', async () => (await node.inspect()).beats === 1)

@@ -51,12 +51,12 @@ describe.runIf(isOnExt4())('a power cut', LONG, () => {
       'recover',
     ])
 
-    test('loses acknowledged writes with everysec, and names that setting', async () => {
+    test('loses acknowledged writes with everysec, and names that setting', { tags: 'deep' }, async () => {
       const { code, err, violated } = await play(front('everysec'), cuts)
       expect([code, violated[0]?.responsible?.name], err).toEqual([1, 'persistence: everysec'])
     })
 
-    test('loses none with always, nor its configuration', async () => {
+    test('loses none with always, nor its configuration', { tags: 'deep' }, async () => {
       const { code, err } = await play(front('always'), cuts)
       expect(code, err).toBe(0)
     })
@@ -81,7 +81,7 @@ describe.runIf(existsSync('/dev/shm') && statfsSync('/dev/shm').type === TMPFS)(
     expect(code, err).toBe(0)
   })
 
-  test('chaos crashes the nodes instead, and says so', async () => {
+  test('chaos crashes the nodes instead, and says so', { tags: 'deep' }, async () => {
     const commands = ['put a 1', 'chaos start faults=auto kinds=powercut victims=all', 'expect faults >= 1 within 30s', 'chaos stop']
     const { code, err, suite, warnings } = await playInMemory(commands)
     const { struck, excluded } = suite.exercised.chaos

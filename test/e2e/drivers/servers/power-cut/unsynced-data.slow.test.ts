@@ -123,7 +123,7 @@ describe.runIf(isOnExt4())('a power cut on ext4', () => {
       for (const [name, file] of files) expect(file.firstLostByte(readFileSync(join(dir, name))), name).toBe(-1)
       rmSync(dir, { recursive: true })
     })
-    await fc.assert(property, { numRuns: repetitions(100, 1500) })
+    await fc.assert(property, { numRuns: repetitions(25, 1500) })
     expect(lostBytes).toBeGreaterThan(0)
   })
 

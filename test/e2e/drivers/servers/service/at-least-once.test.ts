@@ -1,7 +1,9 @@
 /** Checks a broker without leases through the built command. */
+
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { describe, expect, test } from 'vitest'
+import { deepOnly } from '../../../../depth.ts'
 import { everyNth, SLOW } from '../../../../quick-tier.ts'
 import { freshFolder, ROOT, runBuilt } from '../../../built-cli-runner.ts'
 
@@ -19,10 +21,9 @@ async function play(flaw, ...commands) {
 describe.runIf(process.platform === 'linux')('at-least-once', () => {
   const cases = [
     ['invents', 1, ['take']],
-    ['repeats', 0, []],
+    ...deepOnly(['repeats', 0, []]),
     ['none', 0, []],
-    ['loses', 1, ['push b', 'take']],
-    ['endless', 0, []],
+    ...deepOnly(['loses', 1, ['push b', 'take']], ['endless', 0, []]),
   ]
   test.each(everyNth(5, cases))('of a broker with the flaw %s exits with %i', async (flaw, exitCode, proof) => {
     const { code, check, folder } = await play(flaw)
