@@ -3,7 +3,7 @@ import { randomInt } from 'node:crypto'
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { parseArgs } from 'node:util'
 import { affectedLabs, affectedTests } from './harness/affected.mjs'
-import { recordDurations } from './harness/durations.mjs'
+import { grownFiles, readDurations, recordDurations } from './harness/durations.mjs'
 import { baseCommit, changedPaths } from './harness/git.mjs'
 import { deepPaths, parseSlice, pathsOfSlice, rotatingSlice, SLICE_COUNT } from './harness/slices.mjs'
 import { labs, step, steps, vitest } from './harness/steps.mjs'
@@ -13,6 +13,8 @@ import { kindOf, SMOKE_FOLDER, testFiles } from './harness/tiers.mjs'
 const QUICK_PARTS = ['types', 'lint', 'unit', 'e2e']
 const QUICK = { SPLITBRAIN_QUICK: '1' }
 const DEEP = { SPLITBRAIN_DEEP: '1' }
+/** Minutes of the same faults as in shorter labs. */
+const LONG_SOAKS = ['labs/soak/long.md', 'labs/dynamo/soak.md']
 const ONE_FILE = 'For one file, use: npm run test:one -- FILE'
 /** Lines for the summary, such as the command that repeats this round. */
 const notes = []
@@ -52,12 +54,13 @@ const CHECKS = {
 function commonParts(files, env) {
   // On Linux, `test/scratch.ts` loads the imitation of macOS into each process.
   const imitation = process.platform === 'linux' ? { SPLITBRAIN_IMITATE_MACOS: '1' } : {}
+  const smokeTests = flags.full || process.platform !== 'linux' ? SMOKE_FOLDER : `${SMOKE_FOLDER}macos.test.ts`
   return {
     ...CHECKS,
     unit: () => vitest('unit', ofKind('unit', files), env),
     e2e: () => vitest('e2e', ofKind('e2e', files), env),
-    macos: () => vitest('macos', [SMOKE_FOLDER], { ...(flags.full ? env : QUICK), ...imitation }),
-    simulated: () => labs('simulated', ['labs'], ['--simulated']),
+    macos: () => vitest('macos', [smokeTests], { ...(flags.full ? env : QUICK), ...imitation }),
+    simulated: () => labs('simulated', ['labs'], ['--simulated', ...(flags.full ? [] : LONG_SOAKS.flatMap((lab) => ['--exclude', lab]))]),
   }
 }
 
@@ -127,7 +130,11 @@ if (flags.changed && (flags.ci || flags.record || isSliceOnly))
   refuse('--changed chooses the tests itself. Leave out --ci, --record and --slice')
 if (flags.list && !isSliceOnly && !flags.changed) refuse('--list shows what --changed or --slice would run. Add one of those')
 if (flags.list && named.length > 0) refuse('--list shows all parts. Leave out their names')
-if (flags.record && !flags.ci && !flags.full) refuse('--record stores the times of CI or of the deep round. Add --ci or --full')
+/** Without --ci and --full, the arguments of --record are test files. */
+const recordedFiles = flags.record && !flags.ci && !flags.full ? named.splice(0) : null
+if (recordedFiles?.length === 0) refuse('--record stores the times of the files that you name, or with --ci or --full those of a round')
+const noFileOfCi = recordedFiles?.find((path) => !testFiles('.', ['quick', 'slow']).includes(path))
+if (noFileOfCi !== undefined) refuse(`"${noFileOfCi}" is no quick or slow test file. Write its whole path, as in test/util/crc32.test.ts`)
 
 if (flags.list) {
   for (const path of flags.changed ? pathsOfChanges() : pathsOfSlice('.', givenSlice)) console.log(path)
@@ -135,6 +142,7 @@ if (flags.list) {
 }
 
 function chooseParts() {
+  if (recordedFiles !== null) return partsOfPaths(recordedFiles, {})
   if (flags.changed) return { ...CHECKS, ...partsOfPaths(pathsOfChanges(), flags.full ? DEEP : {}) }
   if (isSliceOnly) return sliceParts(givenSlice)
   return flags.full ? deepParts() : ciParts()
@@ -144,7 +152,7 @@ const parts = chooseParts()
 const known = Object.keys(parts)
 const unknown = named.find((name) => !known.includes(name))
 if (unknown !== undefined) refuse(`unknown part "${unknown}". The parts are ${known.join(', ')}. ${ONE_FILE}`)
-const byDefault = flags.full || flags.ci || flags.changed || isSliceOnly ? known : QUICK_PARTS
+const byDefault = flags.full || flags.ci || flags.changed || flags.record || isSliceOnly ? known : QUICK_PARTS
 const chosen = named.length === 0 ? byDefault : named
 
 await step('build', [process.execPath, 'test/harness/build.mjs'], { again: 'npm run build' })
@@ -157,9 +165,9 @@ for (const name of chosen) {
 }
 if (skipped.length > 0) notes.push(`not run after this failure: ${skipped.join(', ')}`)
 
-// The part `macos` repeats files of `e2e`, under other conditions.
-const measured = steps.filter(({ name }) => name !== 'macos')
-if (flags.record) recordDurations('.', measured, deepPaths('.'))
+if (flags.record) recordDurations('.', steps, deepPaths('.'))
+const grown = flags.ci && named.length === 0 ? grownFiles(steps, readDurations('.')) : []
+if (grown.length > 0) notes.push(`these took over twice their recorded time, so the budget does not hold them: ${grown.join(' ')}`)
 console.log(`\n${summaryLines(steps, notes).join('\n')}`)
 if (flags.names !== undefined) writeFileSync(flags.names, `${steps.flatMap(({ passed }) => passed).join('\n')}\n`)
 process.exitCode = steps.some(({ failures }) => failures.length > 0) ? 1 : 0

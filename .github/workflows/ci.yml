@@ -65,7 +65,7 @@ jobs:
   deep:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-latest
-    # The longest time that GitHub allows. The part `e2e` takes 134 minutes on two cores of an AMD EPYC.
+    # The longest time that GitHub allows. The part `e2e` takes over two hours on two cores of an AMD EPYC.
     timeout-minutes: 360
     strategy:
       fail-fast: false

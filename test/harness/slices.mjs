@@ -1,18 +1,15 @@
 // Divides what the deep round adds to the quick and slow tests into slices, so that each change can afford to run one.
-import { createHash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { readDurations, UNMEASURED } from './durations.mjs'
 import { baseCommit, commitTimeMs } from './git.mjs'
 import { labFiles, testFiles, tierOf } from './tiers.mjs'
 
-/** The number of slices through which `.ci/run` rotates. Each takes up to seven minutes on two cores. */
-export const SLICE_COUNT = 40
-/** A file that takes longer is in no slice. CI's other parts take up to 45 minutes, and all of CI must end within 55. */
-export const MAX_SECONDS_IN_SLICE = 420
+/** The number of slices through which `.ci/run` rotates. The longest one counts in its budget. */
+export const SLICE_COUNT = 100
+/** A file that takes longer, or has no recorded time, is in no slice. */
+export const MAX_SECONDS_IN_SLICE = 100
 const WEEK_MS = 7 * 24 * 3_600_000
-/** What a lab or a file is assumed to take until its time is recorded. */
-const ASSUMED_SECONDS = { lab: 20, file: 120 }
 
 /** Matches the name of the tag wherever it stands, since a file may compute its tags, and the import of `repetitions`. */
 export const DEEP_MARK = /'deep'|\/depth\.ts'/
@@ -23,29 +20,24 @@ export function deepPaths(root) {
   return [...testFiles(root, ['quick', 'slow', 'deep']).filter(hasDeepTests), ...labFiles(root)]
 }
 
+/** An unmeasured path may take any time. */
 export function deepSecondsOf(path, durations) {
   const { deep = UNMEASURED } = durations.get(path) ?? {}
-  if (deep !== UNMEASURED) return deep
-  return path.startsWith('labs/') ? ASSUMED_SECONDS.lab : ASSUMED_SECONDS.file
+  return deep === UNMEASURED ? Number.MAX_SAFE_INTEGER : deep
 }
 
-/**
- * Gives each recorded path, the longest first, to the slice that has the least work so far. Any other path goes by the hash of its name,
- * so adding or deleting a file moves no other file to another slice.
- */
+/** Gives each recorded path, the longest first, to the slice that has the least work so far. Deleting a file moves no other one. */
 export function balancedSlices(paths, count, durations) {
   const seconds = Array(count).fill(0)
   const secondsOf = (path) => deepSecondsOf(path, durations)
-  const fits = (path) => secondsOf(path) <= MAX_SECONDS_IN_SLICE
-  const recorded = [...durations.keys()].filter((path) => durations.get(path).deep !== undefined && fits(path))
+  const fitting = [...durations.keys()].filter((path) => secondsOf(path) <= MAX_SECONDS_IN_SLICE)
   const sliceOf = new Map()
-  for (const path of recorded.toSorted((a, b) => secondsOf(b) - secondsOf(a))) {
+  for (const path of fitting.toSorted((a, b) => secondsOf(b) - secondsOf(a))) {
     const shortest = seconds.indexOf(Math.min(...seconds))
     seconds[shortest] += secondsOf(path)
     sliceOf.set(path, shortest)
   }
-  const byHash = (path) => createHash('sha1').update(path).digest().readUInt32BE() % count
-  return seconds.map((_, at) => paths.filter((path) => fits(path) && (sliceOf.get(path) ?? byHash(path)) === at))
+  return seconds.map((_, at) => paths.filter((path) => sliceOf.get(path) === at))
 }
 
 /** Returns the test files and labs of a slice. */

@@ -45,17 +45,15 @@ test('the slices have equal durations, and not equal numbers of files', () => {
   expect(balancedSlices([...'abcde'], 2, DURATIONS)).toEqual([[...'ab'], [...'cde']])
 })
 
-test('adding or deleting a file moves no other one', () => {
-  const slices = balancedSlices([...'bcde', 'new'], 2, DURATIONS)
-  expect(slices.flat()).toContain('new')
-  expect(slices.map((paths) => paths.filter((path) => path !== 'new'))).toEqual([['b'], [...'cde']])
+test('a file without a recorded time is in no slice, and deleting a file moves no other one', () => {
+  expect(balancedSlices([...'bcde', 'new'], 2, DURATIONS)).toEqual([['b'], [...'cde']])
 })
 
 test('recording keeps the times of other rounds, lists unmeasured deep files, and drops deleted ones', () => {
   const root = freshFolder()
   mkdirSync(join(root, 'test'))
   for (const name of ['slow', 'both']) writeFileSync(join(root, name), '')
-  const step = (isDeep, times) => ({ isDeep, durations: Object.entries(times).map(([file, ms]) => ({ file, ms })) })
+  const step = (isDeep, times) => ({ name: 'e2e', isDeep, durations: Object.entries(times).map(([file, ms]) => ({ file, ms })) })
   recordDurations(root, [step(true, { both: 9000, deleted: 9000 })], ['both', 'deleted'])
   recordDurations(root, [step(false, { both: 3000, slow: 5000 })], ['both', 'other'])
   expect(Object.fromEntries(readDurations(root))).toEqual({ both: { ci: 3, deep: 9 }, slow: { ci: 5 }, other: { deep: UNMEASURED } })
