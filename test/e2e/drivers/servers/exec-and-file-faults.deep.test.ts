@@ -59,7 +59,7 @@ describeWith('redis', 'exec', () => {
     rmSync(join(dir, 'labs/ran'))
     expect((await runBuilt(['report'], '', dir)).code).toBe(0)
     expect((await runBuilt(['replay', 'latest', '--once'], '', dir)).code).toBe(0)
-    expect(await runBuilt(['--resume'], '', dir)).toMatchObject(refusal('cannot be resumed'))
+    expect(await runBuilt(['--resume', 'latest'], '', dir)).toMatchObject(refusal('cannot be resumed'))
     expect(['ran', 'labs/ran'].filter((file) => existsSync(join(dir, file)))).toEqual([])
   })
 
