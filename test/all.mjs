@@ -13,7 +13,7 @@ import { kindOf, SMOKE_FOLDER, testFiles } from './harness/tiers.mjs'
 const QUICK_PARTS = ['types', 'lint', 'unit', 'e2e']
 const QUICK = { SPLITBRAIN_QUICK: '1' }
 const DEEP = { SPLITBRAIN_DEEP: '1' }
-/** Minutes of the same faults as in shorter labs. */
+/** CI leaves out these labs, which repeat the faults of shorter ones for minutes. */
 const LONG_SOAKS = ['labs/soak/long.md', 'labs/dynamo/soak.md']
 const ONE_FILE = 'For one file, use: npm run test:one -- FILE'
 /** Lines for the summary, such as the command that repeats this round. */

@@ -15,7 +15,7 @@ export function secondsOfCi(files, deepPaths, durations) {
   return sum([...WHOLE_PARTS, ...files].map((path) => durations.get(path)?.ci ?? 0)) + longestSlice
 }
 
-/** A quick file needs no record if it takes less than a second. */
+/** Returns the parts and the slow files that have no record. A quick file counts as 0 s until it is recorded. */
 export function unrecorded(files, durations) {
   const slow = files.filter((path) => tierOf(path) === 'slow')
   return [...WHOLE_PARTS, ...slow].filter((path) => durations.get(path)?.ci === undefined)
