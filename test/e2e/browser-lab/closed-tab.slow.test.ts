@@ -48,7 +48,7 @@ describeInChromium('after the tab was closed', (visit) => {
     return tab
   }
 
-  test('a lesson continues at the card that was turned to', `lesson=${FAILURES}`, ['deep'], async (first) => {
+  test('a lesson continues at the card that was turned to', `lesson=${FAILURES}`, [], async (first) => {
     await readUpTo(first, 7)
     const answers = await answersIn(first)
     const page = await inNewTab(first, `lesson=${FAILURES}`)

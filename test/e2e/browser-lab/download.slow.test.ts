@@ -73,14 +73,14 @@ it('does not claim what Dynamo does not promise, and a final read would break', 
   expect(await runLab(text)).toMatchObject({ code: 0 })
 })
 
-it.each([['memcache', 'put city Oslo'], ...deepOnly(['nfs', 'create notes'], ['raft', 'get city'])])(
-  'has no final check without anything to judge, in %s mode after %s',
-  { tags: 'deep', timeout: 120_000 },
-  async (mode, request) => {
-    const { text } = await downloadAfter(`mode=${mode}`, [request, 'kill n1'])
-    expect(await runLab(text)).toMatchObject({ code: 0 })
-  },
-)
+it.each([
+  ['memcache', 'put city Oslo'],
+  ['nfs', 'create notes'],
+  ['raft', 'get city'],
+])('has no final check without anything to judge, in %s mode after %s', { tags: 'deep', timeout: 120_000 }, async (mode, request) => {
+  const { text } = await downloadAfter(`mode=${mode}`, [request, 'kill n1'])
+  expect(await runLab(text)).toMatchObject({ code: 0 })
+})
 
 it('keeps each moment ready for a download without reading the clock, which would change the run', () =>
   withRun({ mode: 'raft' }, async (run) => {

@@ -8,7 +8,6 @@ import { lineOf, openPatterns, repairNameOf } from '../../../src/language/challe
 import { examplesOf } from '../../../src/language/challenge/move-pattern.ts'
 import { loadLabs } from '../../../src/runner/lab-loader.ts'
 import { lessonNames } from '../../../src/runner/lesson-index.ts'
-import { deepOnly } from '../../depth.ts'
 import { runBuilt } from '../built-cli-runner.ts'
 import { withChallenge } from './challenge-student.ts'
 
@@ -94,17 +93,17 @@ const ATTACKS_FOR_ANY_TIMING = {
 }
 
 // The first goal holds only through a count from before the last fault, and the second attack also violates linearizability.
-test.for([['challenges/lost-cart', 'unknown'], ...deepOnly(['challenges/sold-twice', 'failed'])])(
-  'only the goal judges the saved attack on %s, but not another lab with the same blocks',
-  { tags: 'deep' },
-  ([name, ofOtherLab]) =>
-    withChallenge(name, async ({ type, baseDir }) => {
-      const [first, ...others] = levels.find((level) => level.name === name).solution
-      await type(first, `save ${baseDir}/begun.md`, ...others, `save ${baseDir}/won.md`)
-      writeFileSync(join(baseDir, 'other.md'), readFileSync(join(baseDir, 'won.md'), 'utf8').replace('saved-attack: true\n', ''))
-      const { out } = await runBuilt(['run', 'begun.md', 'other.md', 'won.md', '--simulated', '--json', '-'], '', baseDir)
-      expect(JSON.parse(out).suites.map(({ status }) => status)).toEqual(['failed', ofOtherLab, 'passed'])
-    }),
+test.for([
+  ['challenges/lost-cart', 'unknown'],
+  ['challenges/sold-twice', 'failed'],
+])('only the goal judges the saved attack on %s, but not another lab with the same blocks', { tags: 'deep' }, ([name, ofOtherLab]) =>
+  withChallenge(name, async ({ type, baseDir }) => {
+    const [first, ...others] = levels.find((level) => level.name === name).solution
+    await type(first, `save ${baseDir}/begun.md`, ...others, `save ${baseDir}/won.md`)
+    writeFileSync(join(baseDir, 'other.md'), readFileSync(join(baseDir, 'won.md'), 'utf8').replace('saved-attack: true\n', ''))
+    const { out } = await runBuilt(['run', 'begun.md', 'other.md', 'won.md', '--simulated', '--json', '-'], '', baseDir)
+    expect(JSON.parse(out).suites.map(({ status }) => status)).toEqual(['failed', ofOtherLab, 'passed'])
+  }),
 )
 
 // The simulated timings show in every run what real processes would show only by chance.

@@ -2,7 +2,6 @@
 
 import { expect, test } from 'vitest'
 import { exit } from '../../../src/util/exit-code-table.ts'
-import { deepOnly } from '../../depth.ts'
 import { runStalled, STALL_KEY, UNANSWERED_KEY } from './stalled-lab.ts'
 
 /** The suspension outlasts both the lab's limit and the timeout of its read. */
@@ -20,10 +19,9 @@ async function runSuspended(signal: NodeJS.Signals, steps: readonly string[], fl
 
 test.concurrent.for([
   ['ctrl-Z uses up neither a timeout nor the limit', 'SIGTSTP', [...SLOW_READ, '=none'], exit.passed],
-  ...deepOnly(
-    ['a wrong answer still fails after ctrl-Z', 'SIGTSTP', [...SLOW_READ, '=Bergen'], exit.failed],
-    ['a pause without warning uses up neither', 'SIGSTOP', [...SLOW_READ, '=none', 'wait 2s'], exit.passed],
-  ),
+
+  ['a wrong answer still fails after ctrl-Z', 'SIGTSTP', [...SLOW_READ, '=Bergen'], exit.failed],
+  ['a pause without warning uses up neither', 'SIGSTOP', [...SLOW_READ, '=none', 'wait 2s'], exit.passed],
 ] as const)('%s', async ([, signal, steps, expected]) => {
   const { exitCode, out } = await runSuspended(signal, steps)
   expect(exitCode, out).toBe(expected)

@@ -3,7 +3,6 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { expect, it } from 'vitest'
-import { deepOnly } from '../../../depth.ts'
 import { freshFolder, ROOT, runBuilt } from '../../built-cli-runner.ts'
 
 const CHAIN = readFileSync(join(ROOT, 'examples/chain.ts'), 'utf8')
@@ -34,12 +33,11 @@ it("records the guide's picture, with what each node holds", async () => {
 
 it.each([
   ['throws', "throw new Error('wrong')"],
-  ...deepOnly(
-    ['returns nothing', ''],
-    ['never returns', 'for (;;) {}'],
-    ['returns a promise that rejects', "return Promise.reject(new Error('late'))"],
-    ['changes the state', 'world.all(node)[2].disk.applied = 99; world.nodes.length = 0; return 1'],
-  ),
+
+  ['returns nothing', ''],
+  ['never returns', 'for (;;) {}'],
+  ['returns a promise that rejects', "return Promise.reject(new Error('late'))"],
+  ['changes the state', 'world.all(node)[2].disk.applied = 99; world.nodes.length = 0; return 1'],
 ])('gives the same verdicts with a picture that %s', { tags: 'deep', timeout: 120_000 }, async (_, body) => {
   const without = await run(CHAIN.replace(PICTURE, ''), '--simulated')
   const { result, pictures } = await run(CHAIN.replace(PICTURE, `picture(world) { ${body} },`), '--simulated')

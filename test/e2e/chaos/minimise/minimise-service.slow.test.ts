@@ -84,7 +84,7 @@ describe.runIf(process.platform === 'linux')('a failure of a service', LONG, () 
     expect([code, existsSync(join(elsewhere, 'shared/store.mjs'))], err).toEqual([1, true])
   })
 
-  test('is called a lost write if the final reads miss the write too', { tags: 'deep' }, async (context) => {
+  test('is called a lost write if the final reads miss the write too', async (context) => {
     const { dir, folder } = await failedRun(context, LAB.replace('n1\n', 'n1\n> get city timeout=30s\n*\n'))
     expect((await run(dir, 'minimise')).code).toBe(0)
     const report = readFileSync(join(folder, 'bug-report.md'), 'utf8')

@@ -55,7 +55,7 @@ describeInChromium('the directed lessons', (visit) => {
     }),
   )
 
-  it('counts text behind an ellipsis as cut, and the same text without one as an overlap', { timeout: TEST_MS }, () =>
+  it('counts text behind an ellipsis as cut, and the same text without one as an overlap', { tags: 'deep', timeout: TEST_MS }, () =>
     inLesson(FIRST_PATH.lessons[0], async (page) => {
       await untilCard(page, 0)
       const faultsWith = async (overflow) => {
@@ -77,7 +77,7 @@ describeInChromium('the directed lessons', (visit) => {
     }),
   )
 
-  it('begins with few controls, highlights what a card names, and shows all on request', { timeout: TEST_MS }, () =>
+  it('begins with few controls, highlights what a card names, and shows all on request', { tags: 'deep', timeout: TEST_MS }, () =>
     inLesson('election/first-leader', async (page) => {
       await opened(page)
       await untilCard(page, 3)
@@ -89,19 +89,22 @@ describeInChromium('the directed lessons', (visit) => {
     }),
   )
 
-  it('leaves out the processes that a card does not name, and keeps the others above a panel on a phone', { timeout: TEST_MS }, () =>
-    inLesson('mapreduce/count', async (page) => {
-      const idsIn = (selector) => page.locator(`${selector} [data-node]`).evaluateAll((all) => all.map(({ dataset }) => dataset.node))
-      await untilCard(page, 2)
-      expect(await idsIn('.cluster')).toEqual(['n1', 'n2', 'n3', 'n4', 'n5', 'q0'])
-      await button(page, 'Show all controls').click()
-      await expect.poll(() => idsIn('.cluster'), POLL).toContain('b0')
-      await page.reload()
-      await page.setViewportSize(PHONE)
-      await shows(page, '.strip')
-      expect(await idsIn('.strip')).toEqual(['n1', 'n2', 'n3', 'n4', 'n5', 'q0'])
-      await page.locator('.panel').first().waitFor()
-    }),
+  it(
+    'leaves out the processes that a card does not name, and keeps the others above a panel on a phone',
+    { tags: 'deep', timeout: TEST_MS },
+    () =>
+      inLesson('mapreduce/count', async (page) => {
+        const idsIn = (selector) => page.locator(`${selector} [data-node]`).evaluateAll((all) => all.map(({ dataset }) => dataset.node))
+        await untilCard(page, 2)
+        expect(await idsIn('.cluster')).toEqual(['n1', 'n2', 'n3', 'n4', 'n5', 'q0'])
+        await button(page, 'Show all controls').click()
+        await expect.poll(() => idsIn('.cluster'), POLL).toContain('b0')
+        await page.reload()
+        await page.setViewportSize(PHONE)
+        await shows(page, '.strip')
+        expect(await idsIn('.strip')).toEqual(['n1', 'n2', 'n3', 'n4', 'n5', 'q0'])
+        await page.locator('.panel').first().waitFor()
+      }),
   )
 
   it('has the controls on its last card, and they fit the header', { timeout: TEST_MS, tags: 'deep' }, () =>
@@ -113,7 +116,7 @@ describeInChromium('the directed lessons', (visit) => {
     }),
   )
 
-  it('pulls the sides of a partition apart with their clients, and saves that as plain SVG', { timeout: TEST_MS }, () =>
+  it('pulls the sides of a partition apart with their clients, and saves that as plain SVG', { tags: 'deep', timeout: TEST_MS }, () =>
     inLesson('election/two-leaders', async (page) => {
       await untilCard(page, 4)
       const gap = await leftOf(page, '[data-gap]')
