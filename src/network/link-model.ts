@@ -34,9 +34,11 @@ export interface LinkDatagram<P = Uint8Array> {
   fate: 'travels' | 'passed' | DropReason
   readonly bytes: P
   readonly arrivedMs: number
-  readonly releaseAtMs: number
+  releaseAtMs: number
   /** Whether the datagram was chosen to be overtaken by the next one. */
   readonly reorders: boolean
+  /** When it has passed the queue of a rate limit. Absent on a link without one. */
+  queuedUntilMs?: number
   /** Whether the link flipped bits of the datagram. */
   readonly damaged: boolean
 }
@@ -123,7 +125,7 @@ export class Link<P extends Payload = Uint8Array> extends LinkStatistics {
     return this.#rules
   }
 
-  /** Replaces the link's rules; datagrams in flight keep their release time. Throws AssertionFailed on invalid rules. */
+  /** Replaces the link's rules; datagrams in flight keep their delay. Throws AssertionFailed on invalid rules. */
   setRules(rules: LinkRules, nowMs: number): void {
     assertRules(rules)
     this.#drain(nowMs)
@@ -243,7 +245,8 @@ export class Link<P extends Payload = Uint8Array> extends LinkStatistics {
     if (!this.#flightBudget.enter(bytes.length)) return [this.#drop('queue-full', bytes, nowMs)]
     if (rules.rate === 0) return [datagram]
     this.#backlogBytes += charged
-    return [{ ...datagram, releaseAtMs: datagram.releaseAtMs + (this.#backlogBytes / rules.rate) * 1000 }]
+    const queuedMs = (this.#backlogBytes / rules.rate) * 1000
+    return [{ ...datagram, queuedUntilMs: nowMs + queuedMs, releaseAtMs: datagram.releaseAtMs + queuedMs }]
   }
 
   #drain(nowMs: number): void {

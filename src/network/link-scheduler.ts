@@ -23,6 +23,12 @@ export interface LinkTransport<P extends Payload, W> {
   finish(wire: W, datagram: LinkDatagram<P>, nowMs: number): DatagramFate
 }
 
+/** The end of a datagram's delay or, if `passage` is null, the timeout of a datagram held back for reordering. */
+interface QueueItem<P extends Payload, W> {
+  readonly wire: W
+  readonly passage: LinkDatagram<P> | null
+}
+
 export class LinkScheduler<P extends Payload, W extends ScheduledLink<P>> {
   /** The counts from just before the latest `apply`. */
   touched: TouchCounts = {}
@@ -30,8 +36,7 @@ export class LinkScheduler<P extends Payload, W extends ScheduledLink<P>> {
   readonly #medium: LinkMedium<P>
   readonly #transport: LinkTransport<P, W>
   readonly #wires = new Map<string, W>()
-  /** Each item is the end of a datagram's delay or, if `passage` is null, the timeout of a datagram held back for reordering. */
-  readonly #queue = new Heap<{ readonly wire: W; readonly passage: LinkDatagram<P> | null }>()
+  readonly #queue = new Heap<QueueItem<P, W>>()
 
   constructor(seed: string, medium: LinkMedium<P>, transport: LinkTransport<P, W>) {
     this.#seed = seed
@@ -99,7 +104,9 @@ export class LinkScheduler<P extends Payload, W extends ScheduledLink<P>> {
     this.touched = touchCountsOf([...this.#wires].map(([name, { link }]) => [name, link]))
     const wires = updates.map(({ from, to, rules }) => {
       const wire = this.get(from, to)
+      const { rate } = wire.link.rules
       wire.link.setRules(rules, nowMs)
+      if (rate !== 0 && rate !== rules.rate) this.#rescaleQueue(wire, nowMs, rules.rate === 0 ? 0 : rate / rules.rate)
       wire.delays.startPeriod(nowMs)
       return wire
     })
@@ -122,6 +129,22 @@ export class LinkScheduler<P extends Payload, W extends ScheduledLink<P>> {
   delays(): Record<string, readonly DelaySample[]> {
     const sampled = [...this.#wires].map(([name, { delays }]) => [name, delays.samples()] as const)
     return Object.fromEntries(sampled.filter(([, samples]) => samples.length > 0))
+  }
+
+  /** Multiplies the time that the link's datagrams have yet to spend in its queue, after its rate has changed. */
+  #rescaleQueue(wire: W, nowMs: number, factor: number): void {
+    const isQueued = (item: QueueItem<P, W>): boolean => item.wire === wire && (item.passage?.queuedUntilMs ?? 0) > nowMs
+    const queued = this.#queue.entries.filter(({ item }) => isQueued(item)).sort((a, b) => a.order - b.order)
+    this.#queue.retain((item) => !isQueued(item))
+    for (const { item } of queued) {
+      const { passage } = item
+      if (passage?.queuedUntilMs === undefined) continue
+      const delayMs = passage.releaseAtMs - passage.queuedUntilMs
+      passage.queuedUntilMs = nowMs + (passage.queuedUntilMs - nowMs) * factor
+      // Rounding errors must not reorder datagrams that have the same delay.
+      passage.releaseAtMs = passage.queuedUntilMs + Math.round(delayMs * 1e3) / 1e3
+      this.#queue.push(passage.releaseAtMs, item)
+    }
   }
 
   #release(wire: W, nowMs: number): DatagramFate[] {
