@@ -1,7 +1,8 @@
 import { compareDecimals, computeDecimal } from '../../util/decimal.ts'
 import { NONE } from '../int-column.ts'
 import type { RegisterStep, RegisterValue } from './register-model.ts'
-import type { StepTable } from './step-table.ts'
+import type { Rows, StepTable } from './step-table.ts'
+import { observedPrefixTest } from './unobserved-writes.ts'
 
 /** The result of a step that cannot apply to a value. */
 export const IMPOSSIBLE = NONE
@@ -14,9 +15,11 @@ export class ComputedValues {
   readonly #table: StepTable
   readonly #ids = new Map<string, number>()
   readonly #values: string[] = []
+  readonly #isObserved: ReturnType<typeof observedPrefixTest>
 
-  constructor(table: StepTable) {
+  constructor(table: StepTable, rows: Rows) {
     this.#table = table
+    this.#isObserved = observedPrefixTest(table, rows)
   }
 
   /** Compiles the `change` step of a row to a function from the key's value to its next one, or to IMPOSSIBLE. */
@@ -24,12 +27,13 @@ export class ComputedValues {
     const table = this.#table
     const result = table.after(row) === NONE ? undefined : this.#valueAt(table.after(row))
     const step = { kind: 'change', by: table.update(row), operand: this.#valueAt(table.argument(row)) ?? '', result } as const
+    const isObserved = table.isOpen(row) ? this.#isObserved : null
     const memo = new Map<number, number>()
     return (state) => {
       let next = memo.get(state)
       if (next === undefined) {
         const value = applyUpdate(step, this.#valueAt(state))
-        next = value === undefined ? IMPOSSIBLE : this.#idOf(value)
+        next = value === undefined || isObserved?.(value) === false ? IMPOSSIBLE : this.#idOf(value)
         memo.set(state, next)
       }
       return next

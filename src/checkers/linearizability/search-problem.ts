@@ -10,6 +10,8 @@ export class SearchAction {
   /** The operation's bit position in the search's bit sets, which is reused once it has returned. NONE if its outcome is unknown. */
   readonly slot: number
   readonly end: number
+  /** The value that the key must hold, or NONE. */
+  readonly required: number
   readonly #step: StepKind
   readonly #argument: number
   readonly #after: number
@@ -21,6 +23,7 @@ export class SearchAction {
     this.kind = step === 'write' ? 'overwrite' : table.isMutation(row) ? 'update' : 'observe'
     this.slot = slot
     this.end = table.end(row)
+    this.required = table.required(row)
     this.#step = step
     this.#argument = table.argument(row)
     this.#after = table.after(row)
@@ -67,7 +70,7 @@ export class SearchProblem {
   constructor(table: StepTable, rows: Rows) {
     this.table = table
     this.rows = rows
-    this.computed = new ComputedValues(table)
+    this.computed = new ComputedValues(table, rows)
     this.#neededUntil = new ValueMap(table, rows)
     const ends = sortedEnds(table, rows)
     const classes = new Map<string, { action: SearchAction; begins: number[] }>()

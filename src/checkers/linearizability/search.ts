@@ -5,6 +5,7 @@ import type { SearchBudget } from './search-budget.ts'
 import { hasBit, type SearchConfiguration, type SearchLevel, sameWords, setBit, WORD_BITS, withBit, withoutBit } from './search-cache.ts'
 import { SearchLevels } from './search-levels.ts'
 import { type IndeterminateClass, type SearchAction, SearchProblem } from './search-problem.ts'
+import { lastNeedOf } from './single-use-values.ts'
 import { NEVER, type Rows, type StepTable, selectRows } from './step-table.ts'
 import { dropUnobservedWrites } from './unobserved-writes.ts'
 
@@ -22,6 +23,8 @@ const BACKTRACKING_WINDOW = 256
 /** After this many steps without progress, a search with a window looks for a violation in an excerpt of the history. */
 const STALLED_STEPS = 50_000
 const MAX_EXCERPT_CONFIGURATIONS = 50_000
+/** With more operations than this open at once, the search looks ahead. It then may stop before the operation that shows a violation. */
+const CROWD = 32
 
 /**
  * Searches for a linearization of one key's operations: the algorithm of Wing and Gong (1993) with the memoization of Lowe (2017).
@@ -38,16 +41,18 @@ export function searchLinearization(
   rows: Rows,
   budget: SearchBudget,
   window = rows.length > LONG_HISTORY ? BACKTRACKING_WINDOW : NEVER,
+  crowd = CROWD,
 ): SearchResult {
   const problem = new SearchProblem(
     table,
     selectRows(rows, (row) => table.kind(row) !== 'none'),
   )
+  const lastNeed = problem.slots > crowd ? lastNeedOf(table, problem.rows) : null
   // Iterative deepening on how many updates with unknown outcome may be applied in a row with no read between. Long chains are numerous and
   // rarely needed, so try short ones first.
   for (const maxUnobservedUpdates of [1, 3, NEVER]) {
     for (const size of [window, NEVER]) {
-      const attempt = new LinearizationSearch(problem, budget, maxUnobservedUpdates, size)
+      const attempt = new LinearizationSearch(problem, budget, maxUnobservedUpdates, size, lastNeed)
       const result = attempt.run()
       if (result !== null) return result
       if (!attempt.hasForgotten) break
@@ -61,6 +66,7 @@ class LinearizationSearch {
   readonly #budget: SearchBudget
   readonly #maxUnobservedUpdates: number
   readonly #window: number
+  readonly #lastNeed: ReturnType<typeof lastNeedOf> | null
   readonly #levels: SearchLevels
   readonly #stack: SearchConfiguration[] = []
   /** The levels from `#oldest` to `#furthest` are in memory, and hold `#visited` configurations in all. */
@@ -75,7 +81,14 @@ class LinearizationSearch {
   #hasForgotten = false
 
   /** `maxUnobservedUpdates` limits how many updates with unknown outcome the search may apply in a row before a read sees the result. */
-  constructor(problem: SearchProblem, budget: SearchBudget, maxUnobservedUpdates: number, window: number) {
+  constructor(
+    problem: SearchProblem,
+    budget: SearchBudget,
+    maxUnobservedUpdates: number,
+    window: number,
+    lastNeed: ReturnType<typeof lastNeedOf> | null,
+  ) {
+    this.#lastNeed = lastNeed
     this.#problem = problem
     this.#budget = budget
     this.#maxUnobservedUpdates = maxUnobservedUpdates
@@ -189,7 +202,7 @@ class LinearizationSearch {
     this.#expandPending(configuration)
     if (free || returning.kind !== 'overwrite') this.#apply(configuration, returning)
     // Also try treating the returning write as already overwritten. This branch is pushed last, so the search tries it first.
-    return free && isHidden ? this.#advance(configuration) : undefined
+    return free && isHidden && (this.#lastNeed?.(returning.apply(state)) ?? NONE) === NONE ? this.#advance(configuration) : undefined
   }
 
   #advance({ level, state, done, hidden, used, promise, writer }: SearchConfiguration): 'finished' | undefined {
@@ -207,7 +220,7 @@ class LinearizationSearch {
       const action = this.#availableAction(configuration, index)
       if (action === null) continue
       const nextState = action.apply(state)
-      if (nextState === IMPOSSIBLE) continue
+      if (nextState === IMPOSSIBLE || this.#isStillNeeded(configuration, action)) continue
       if (action.kind === 'overwrite' && (promise > 0 || !this.#isAwaited(nextState, configuration))) continue
       // A write that leaves the value unchanged is worth trying only if it lets another pending write count as overwritten.
       const hides = action.kind === 'overwrite' ? this.#hideWrites(configuration, NONE) : hidden
@@ -240,10 +253,20 @@ class LinearizationSearch {
   #apply(configuration: SearchConfiguration, action: SearchAction): void {
     const { level, state, done, used } = configuration
     const nextState = action.apply(state)
-    if (nextState === IMPOSSIBLE) return
+    if (nextState === IMPOSSIBLE || this.#isStillNeeded(configuration, action)) return
     const hidden = action.kind === 'overwrite' ? this.#hideWrites(configuration, action.slot) : configuration.hidden
     const promise = action.kind === 'overwrite' && action !== level.returning ? 1 : 0
     this.#push(level, nextState, withBit(done, action.slot), withoutBit(hidden, action.slot), used, promise, action.row)
+  }
+
+  /** Whether the action would replace a value that cannot return, although another operation has yet to find it. */
+  #isStillNeeded({ level, state, done }: SearchConfiguration, action: SearchAction): boolean {
+    const lastNeed = this.#lastNeed?.(state) ?? NONE
+    if (lastNeed === NONE) return false
+    return (
+      lastNeed > level.returning.end ||
+      level.pending.some((other) => other !== action && other.required === state && !hasBit(done, other.slot))
+    )
   }
 
   #isAwaited(value: number, configuration: SearchConfiguration): boolean {

@@ -1,3 +1,4 @@
+import { partitionPoint } from '../../util/binary-search.ts'
 import { NONE } from '../int-column.ts'
 import { type Rows, type StepTable, selectRows } from './step-table.ts'
 import { ValueMap } from './value-map.ts'
@@ -9,21 +10,37 @@ import { ValueMap } from './value-map.ts'
  */
 export function dropUnobservedWrites(table: StepTable, rows: Rows): Rows {
   if (!rows.some((row) => table.isOpen(row) && table.isMutation(row))) return rows
-  let appends = false
-  for (const row of rows) {
-    const kind = table.kind(row)
-    if (kind === 'see-not' || kind === 'see-many' || kind === 'absurd') return rows
-    if (kind === 'change') {
-      if (table.update(row) !== 'append') return rows
-      appends = true
-    }
-  }
+  if (mayObserveAnyValue(table, rows)) return rows
+  const appends = rows.some((row) => table.kind(row) === 'change')
   const isObserved = appends ? substringTest(table, rows) : equalityTest(table, rows)
   return selectRows(rows, (row) => {
     if (!table.isOpen(row)) return true
     if (table.kind(row) === 'write') return isObserved(table.after(row))
     return table.kind(row) !== 'change' || isObserved(table.argument(row))
   })
+}
+
+/**
+ * Returns a test of whether a value was observed, as it is or with text appended. An append with unknown outcome need not be tried where
+ * its result fails the test. Without that, a search would try all orders of such appends. Null if the test does not apply.
+ */
+export function observedPrefixTest(table: StepTable, rows: Rows): ((value: string) => boolean) | null {
+  if (!rows.some((row) => table.isOpen(row) && table.kind(row) === 'change') || mayObserveAnyValue(table, rows)) return null
+  const sorted = observedValues(table, rows).sort()
+  return (value) => sorted[partitionPoint(sorted.length, (at) => (sorted[at] as string) < value)]?.startsWith(value) === true
+}
+
+function mayObserveAnyValue(table: StepTable, rows: Rows): boolean {
+  return rows.some((row) => {
+    const kind = table.kind(row)
+    return kind === 'see-not' || kind === 'see-many' || kind === 'absurd' || (kind === 'change' && table.update(row) !== 'append')
+  })
+}
+
+function observedValues(table: StepTable, rows: Rows): string[] {
+  const observed = new Set<number>()
+  for (const row of rows) if (observedBy(table, row) !== NONE) observed.add(observedBy(table, row))
+  return [...observed].flatMap((value) => table.values.valueAt(value) ?? [])
 }
 
 function observedBy(table: StepTable, row: number): number {
@@ -38,9 +55,7 @@ function equalityTest(table: StepTable, rows: Rows): (value: number) => boolean 
 
 /** Returns a test of whether a value was observed, either alone or as part of a longer value made by appends. Null and '' always pass. */
 function substringTest(table: StepTable, rows: Rows): (value: number) => boolean {
-  const observed = new Set<number>()
-  for (const row of rows) if (observedBy(table, row) !== NONE) observed.add(observedBy(table, row))
   // Join all observed values, so that one substring search suffices. A false match only keeps an operation that could have been dropped.
-  const all = [...observed].flatMap((value) => table.values.valueAt(value) ?? []).join('\u0000')
+  const all = observedValues(table, rows).join('\u0000')
   return (value) => all.includes(table.values.valueAt(value) ?? '')
 }

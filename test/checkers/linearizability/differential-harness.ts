@@ -67,6 +67,7 @@ function compareOne(history: readonly HistoryEvent[], semantics: KvSemantics, co
   const results = {
     search: searchLinearization(table, rows, budget()),
     'search after pruning': searchLinearization(table, pruned, budget()),
+    'search that looks ahead': searchLinearization(table, rows, budget(), undefined, 0),
     'search with a window': searchLinearization(table, rows, budget(), 0),
   }
   for (const [name, result] of Object.entries(results)) {
