@@ -11,6 +11,15 @@ import { isKeyValue, isUnknownOperation } from './subhistory-check.ts'
 import { singleKeyHistory } from './transactions/recorded/single-key-history.ts'
 import { hasLineage, versionGraphs } from './versions/version-graph.ts'
 
+/** The operations that replace a value, whatever it was made of. */
+const REPLACING = ['put', 'del', 'cas']
+
+export interface WriteEvidence {
+  readonly write: HistoryOperation
+  /** Whether it was acknowledged, and a later write may have replaced it. The final reads then cannot show its loss. */
+  readonly isHidden: boolean
+}
+
 export class KeyValueHistory {
   readonly #operations: readonly HistoryOperation[]
   /** The operations on keys that an unknown operation, or a transaction whose value is not recorded, may have changed. */
@@ -41,6 +50,16 @@ export class KeyValueHistory {
       ? findLostVersions(this.#operations)
       : [...stepsByKey(this.#operations, BUILT_IN_KV)].map(([key, steps]) => findLostValues(key, steps))
     return this.#join(ofKeys, ({ f, invoke }) => f !== 'get' && !isAssumedWrite(invoke))
+  }
+
+  /** Returns the acknowledged writes, and the unacknowledged ones that no later write replaced, in the order in which they began. */
+  writeEvidence(): WriteEvidence[] {
+    const writes = this.#operations.filter(({ f, invoke }) => f !== 'get' && !isAssumedWrite(invoke)).sort((a, b) => a.begin - b.begin)
+    // Versions record what a write has replaced, so a lost one stays missing.
+    const replacing = this.#hasLineage ? [] : writes.filter(({ f, outcome }) => REPLACING.includes(f) && outcome !== 'fail')
+    const lastBegin = new Map(replacing.map(({ key, begin }) => [key, begin]))
+    const isReplaced = ({ key, begin }: HistoryOperation): boolean => (lastBegin.get(key) ?? -1) > begin
+    return writes.flatMap((write) => (write.outcome !== 'ok' && isReplaced(write) ? [] : { write, isHidden: isReplaced(write) }))
   }
 
   #staleVersionReads(): Anomalies {

@@ -1,19 +1,13 @@
-/** The figures of a load that fell behind its rate. Its plain latencies then leave out most of the waiting. */
-
-export interface DueLatency {
-  /** The p99 from when each request was due. Null if there are too few requests. */
+/** What releases up to 0.9.0 recorded about a load that fell behind its rate. Only their run folders have it. */
+export interface LoadShortfall {
+  /** The p99 from when each request was due. Null if there were too few requests. */
   readonly dueP99Ms: number | null
-  /** Set if over 1 % of the requests were never served. They count in `dueP99Ms` only until the load was next served. */
+  /** Set if over 1 % of the requests were never served. */
   readonly isDueP99LowerBound?: boolean
-}
-
-export interface LoadShortfall extends DueLatency {
-  /** The p99 from the sending of each request. Null if there are too few requests. */
+  /** The p99 from the sending of each request. */
   readonly p99Ms: number | null
-  /** The requests that were due and never sent. */
   readonly unsent: number
-  /** The requests a second that the load was to send, on average. */
+  /** The requests a second that the load was to send, and that it sent. */
   readonly wantedRate: number
-  /** The rate that it reached. */
   readonly reachedRate: number
 }

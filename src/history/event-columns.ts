@@ -17,6 +17,7 @@ const HAS_TXN = 256
 const IS_SERVED = 512
 const HAS_ERROR_TEXT = 1024
 const HAS_SHOWN_AS = 2048
+const IS_RETRY = 4096
 const BLOCK_BITS = 12
 const BLOCK_ROWS = 1 << BLOCK_BITS
 const ROW_BITS = BLOCK_ROWS - 1
@@ -68,6 +69,7 @@ export class EventColumns implements Iterable<HistoryEvent> {
       (errorText === undefined ? 0 : HAS_ERROR_TEXT) |
       (event.shownAs === undefined ? 0 : HAS_SHOWN_AS) |
       (event.served === true ? IS_SERVED : 0) |
+      (event.retry === true ? IS_RETRY : 0) |
       (final === true ? IS_FINAL : 0) |
       (about === undefined ? 0 : about === 'own' ? ABOUT_OWN : ABOUT_CLUSTER)
     const text = encodePayload(event)
@@ -136,6 +138,10 @@ export class EventColumns implements Iterable<HistoryEvent> {
     return this.#has(at, IS_SERVED)
   }
 
+  isRetryAt(at: number): boolean {
+    return this.#has(at, IS_RETRY)
+  }
+
   clientAt(at: number): string | undefined {
     return this.#strings.lookup(this.#cell(at, CLIENT))
   }
@@ -165,6 +171,7 @@ export class EventColumns implements Iterable<HistoryEvent> {
       ...(this.#has(at, ABOUT_CLUSTER) ? { about: 'cluster' } : {}),
       ...(this.#has(at, ABOUT_OWN) ? { about: 'own' } : {}),
       ...(this.isMarkedServedAt(at) ? { served: true } : {}),
+      ...(this.isRetryAt(at) ? { retry: true } : {}),
       ...(this.#has(at, IS_FINAL) ? { final: true } : {}),
       ...decodePayload(text, this.#cell(at, KIND)),
     }

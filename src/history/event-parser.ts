@@ -41,6 +41,7 @@ export function parseEventFields(
   if (typeof fields.shownAs === 'string') event.shownAs = fields.shownAs
   if (about === 'cluster' || about === 'own') event.about = about
   if (fields.served === true) event.served = true
+  if (fields.retry === true) event.retry = true
   if (final === true) event.final = final
   if (typeof was === 'string' || was === null) event.was = was
   if (lineage !== undefined) event.lineage = parseLineage(lineage, makeError)

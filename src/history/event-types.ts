@@ -49,6 +49,8 @@ export interface HistoryEvent {
   readonly about?: 'cluster' | 'own'
   /** Marks an operation of a test's final phase, which runs after all faults have ended. */
   readonly final?: true
+  /** Marks the invocation with which a load retries the previous operation of this client. */
+  readonly retry?: true
   /** The value that a failed cas found. */
   readonly was?: string | null
   /** The versions that the operation read or wrote. Set only on completions, and only in modes that version their values. */

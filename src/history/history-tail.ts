@@ -10,6 +10,8 @@ export const HISTORY_TAIL_FILE = 'history-tail.jsonl'
 export interface LoadReach {
   readonly firstKey: number
   readonly keys: number
+  /** Set if it also writes keys that cannot be listed in advance. */
+  readonly hasOnceKeys?: true
 }
 
 /** Writes that may be missing from the history. */

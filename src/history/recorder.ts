@@ -192,8 +192,8 @@ export class HistoryRecorder {
   }
 
   /** Flushes and returns the history, which is complete up to the time that the slowest thread has reported. */
-  events(): EventColumns {
-    this.#writeUpTo(this.#options.nowNs())
+  events(untilNs = this.#options.nowNs()): EventColumns {
+    this.#writeUpTo(untilNs)
     return this.#written
   }
 

@@ -30,7 +30,8 @@ import { clientOfCommand, withTransactionNote } from './commands/transactions/op
 import { executeTransaction } from './commands/transactions/transaction-commands.ts'
 import type { CommandScope } from './context/command-context.ts'
 import { withStallExcuse } from './expect/stall-excuse.ts'
-import { executeChaos, executeLoad } from './nemesis/chaos-load-commands.ts'
+import { executeChaos } from './nemesis/chaos-command.ts'
+import { executeLoad } from './nemesis/load-command.ts'
 import { type CommandOutcome, ok, refused } from './run/command-outcome.ts'
 
 export async function dispatchCommand(lab: LabPort, scope: CommandScope, command: ParsedCommand): Promise<CommandOutcome> {

@@ -76,10 +76,12 @@ export interface FigureFact {
   readonly figure: Figure
   readonly period: string | null
   readonly zone: string | null
+  /** Set if only the reads or the writes count. */
+  readonly access?: 'read' | 'write'
 }
 
 export type Figure =
-  | { readonly name: 'served' | 'due-ops' | 'stale-reads' | 'lost-writes' }
+  | { readonly name: 'served' | 'throughput' | 'due-ops' | 'stale-reads' | 'lost-writes' }
   | { readonly name: 'read-latency' | 'write-latency'; readonly of: LatencyName }
 
 export type ApplicationFactName = 'outage' | 'hung' | 'crashes'
@@ -318,7 +320,7 @@ export type DisturbanceCommand =
       readonly change:
         | {
             readonly kind: 'start'
-            /** Null for the default, which gives each zone equally many. */
+            /** Null if the load takes as many as it needs. */
             readonly clients: number | null
             /** The zones in which the clients run, if the command names any. */
             readonly zones?: readonly string[]
@@ -333,11 +335,17 @@ export type DisturbanceCommand =
             readonly spread: 'even' | 'zipf'
             /** Set if the mix has transactions. */
             readonly transactions?: { readonly isolation?: string }
-            /** Set if requests keep arriving while all clients wait. */
+            /** Set if the load takes further clients although `clients` is given. */
             readonly isSteady?: true
+            /** Whether a share of the writes goes to keys that are written only once. */
+            readonly hasOnceKeys: boolean
+            readonly valueBytes?: number
+            /** `budget` is the retries that each request earns. */
+            readonly retries?: { readonly count: number; readonly budget?: number }
+            readonly deadlineMs: number
             readonly timeoutMs: number
           }
-        | { readonly kind: 'set'; readonly ratePerSecond: number }
+        | { readonly kind: 'set'; readonly ratePerSecond?: number; readonly clients?: number }
         | { readonly kind: 'stop' }
     }
   | { readonly name: 'recover' | 'undo' }

@@ -18,6 +18,7 @@ import {
   parseDuration,
   parseDurationRange,
   parseNumber,
+  parseOpsRate,
   parseSize,
 } from '../util/units.ts'
 import type { SettingChange } from './command-ast.ts'
@@ -32,6 +33,8 @@ export const MAX_NODES = 128
 
 const NODE_LIST = /^n(0|[1-9]\d*)(,n(0|[1-9]\d*))*$/
 const NODE_GROUPS = /^n[1-9]\d*([,/]n[1-9]\d*)*$/
+
+export const LOAD_RATE = 'load-rate'
 
 /** Returns the settings that all modes have. Of these, `mode` and `preset` determine the other settings and their defaults. */
 export function generalSettings(mode: Mode, modes: readonly Mode[] = [mode]): Setting[] {
@@ -82,6 +85,7 @@ export function generalSettings(mode: Mode, modes: readonly Mode[] = [mode]): Se
       help: 'adds a known bug, to show that a check finds it',
     },
     { name: 'bug-on', kind: 'nodes', defaultValue: 'all', help: 'the nodes that have the bug' },
+    { name: LOAD_RATE, kind: 'text', defaultValue: 'auto', help: 'replaces the rate of each "load start", such as 500/s; for a matrix' },
   ]
   return [...settings.map((setting) => ({ ...setting, live: false })), ...ZONE_SETTINGS]
 }
@@ -251,6 +255,8 @@ function normalise(setting: Setting, value: string, column: number): string {
     case 'names':
       return hasOnlyNames(value) ? uniteNames(value) : reject(PASS_ENV_USAGE, column)
     case 'text':
+      if (setting.name === LOAD_RATE && value !== 'auto' && parseOpsRate(value) === null)
+        reject(`${LOAD_RATE} takes a rate like 500/s, max or auto, not "${value}"`, column)
       return value.trim()
     case 'size':
       return formatSize(checkRange(setting, parseSize(value), value, column, 'a size like 64kb', formatSize))

@@ -1,5 +1,5 @@
 /** The zone of each endpoint of a running network. The health probe and services are in no zone, so their messages cross no distance. */
-import { compareIds, isClient, isHelper, isNode } from '../protocol/endpoint-ids.ts'
+import { compareIds, endpointOf, isClient, isHelper, isNode } from '../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../protocol/machine.ts'
 import { findDistance, type ZoneDistance, type ZoneLayout, zoneInLayout, zoneInTurn } from '../protocol/zones.ts'
 
@@ -32,7 +32,7 @@ export class ZoneMap {
   }
 
   zoneOf(id: EndpointId): string | undefined {
-    return this.#zones.get(id)
+    return this.#zones.get(endpointOf(id))
   }
 
   /** Returns the zone's nodes, helper processes and clients, in this order. */

@@ -1,6 +1,6 @@
 /** Plain data that a mode provides for display, such as status rows, logs and shards. The views that render it know no protocol. */
 import type { ClusterInspector, NodeView } from './cluster-view.ts'
-import type { EndpointId, MachineEvent } from './machine.ts'
+import type { EndpointId, MachineEvent, ResultFacts } from './machine.ts'
 
 /** A node's role in mode-independent terms: `lead` for a leader, `seek` for a candidate, `plain` for other members, `none` if unknown. */
 export type RoleClass = 'lead' | 'seek' | 'plain' | 'none'
@@ -184,12 +184,19 @@ export interface InvariantRow {
 }
 
 /** Checks invariants on a running cluster from the nodes' reports, in bounded memory. Once violated, an invariant stays violated. */
+export interface WriteAnswer {
+  readonly node?: EndpointId
+  readonly facts?: ResultFacts
+}
+
 export interface InvariantWatch {
   checkStatuses(nodes: readonly NodeView[]): void
   onEvent(node: EndpointId, event: MachineEvent): void
   /** Queries the nodes for extra data, to check invariants that cannot be checked from their regular status reports. */
   poll?(cluster: ClusterInspector, purpose?: 'sample' | 'check'): Promise<void>
   rows(): readonly InvariantRow[]
+  /** Whether the nodes have reported that they discarded the write which got this answer. */
+  isDiscarded?(answer: WriteAnswer): boolean
 }
 
 export const VIEW_STYLES = ['good', 'warn', 'bad', 'dim', 'strong'] as const

@@ -35,6 +35,19 @@ export function isUserClient(id: EndpointId): boolean {
   return id.startsWith('c')
 }
 
+/** The clients that share a load's endpoint have numbers this far apart. */
+const LOAD_CLIENT_STEP = 100
+
+/** Returns the id of a further client on a load's endpoint: l101 is the first on l1, and l201 the second. The index 0 is l1 itself. */
+export function clientOnEndpoint(endpoint: EndpointId, index: number): EndpointId {
+  return `l${Number(endpoint.slice(1)) + LOAD_CLIENT_STEP * index}`
+}
+
+/** Returns the endpoint whose links and zone the id has. That is the id itself, except for the further clients of a load. */
+export function endpointOf(id: EndpointId): EndpointId {
+  return id.length > 3 && /^l\d+$/.test(id) ? `l${Number(id.slice(1)) % LOAD_CLIENT_STEP}` : id
+}
+
 /** Whether the id belongs to a helper process, such as a load balancer (`b0`) or monitor (`v0`): not a node, client or health probe. */
 export function isHelper(id: EndpointId): boolean {
   return /^[abd-kmoq-z]\d+$/.test(id)

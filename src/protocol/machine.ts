@@ -24,6 +24,9 @@ export interface Message {
   readonly type: string
 }
 
+/** The operation with which a spare client of a load prepares for its first request. See `ModeLoad.opensSessions`. */
+export const OPEN_SESSION = 'open-session'
+
 /** A request to change or read the store, given to a client machine. */
 export interface Operation {
   /** The operation's id, which is unique within its client and is repeated in the result. */

@@ -365,6 +365,12 @@ export interface ModeLoad {
   readonly hasOwnWorkload?: true
   /** Set if the driver generates the load's operations: the number of clients of a load that names none. */
   readonly clients?: number
+  /** The most clients of one load. Default: `MAX_LOAD_CLIENTS`. */
+  maxClients?(settings: Settings): number
+  /** Set if a load keeps the clients with which it starts, because its workload numbers them. */
+  readonly hasFixedClients?: true
+  /** Set if the clients perform `OPEN_SESSION`. A load then prepares its spare clients, so that no request waits for a session. */
+  readonly opensSessions?: true
 }
 
 /** What follows a live run from its start to its end, and keeps state about it. */

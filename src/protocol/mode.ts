@@ -21,6 +21,7 @@ import type { ModeCheck } from './mode-checks.ts'
 import type { ModeCommandSpec } from './mode-commands.ts'
 import type { SubjectSpec } from './mode-subjects.ts'
 import type { Random } from './random.ts'
+import type { SharedKnowledge } from './shared-knowledge.ts'
 import type { Signatures } from './signatures.ts'
 
 export type * from './cluster-view.ts'
@@ -123,6 +124,8 @@ export interface ClientMachineOptions extends Omit<MachineOptions, 'bug'>, Parti
   readonly nodes: readonly EndpointId[]
   /** The client's zone, if its load has chosen one. Otherwise the setting `zones` decides. */
   readonly zone?: string | undefined
+  /** Set if the client shares its endpoint with others. */
+  readonly knowledge?: SharedKnowledge | undefined
 }
 
 export interface Mode {

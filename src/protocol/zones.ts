@@ -1,7 +1,7 @@
 /** Reads the settings `zones` and `zone-delay`: the zone of each node and client, and the distances between the zones. */
 import { formatDuration, parseCount, parseDuration } from '../util/units.ts'
 import type { Settings } from './cluster-view.ts'
-import { isClient, isNode } from './endpoint-ids.ts'
+import { endpointOf, isClient, isNode } from './endpoint-ids.ts'
 import type { EndpointId } from './machine.ts'
 
 export const ZONES = 'zones'
@@ -66,7 +66,8 @@ export function parseZoneLayout(settings: Settings): ZoneLayout | null {
  * n2, c2 and l2 in the second. So a node that joins later has a zone too. The number 0, as in c0, is in the first zone.
  */
 export function zoneInLayout({ names, listed }: ZoneLayout, id: EndpointId): string {
-  return listed.get(id) ?? zoneInTurn(names, Math.max(0, Number(id.slice(1)) - 1))
+  const endpoint = endpointOf(id)
+  return listed.get(endpoint) ?? zoneInTurn(names, Math.max(0, Number(endpoint.slice(1)) - 1))
 }
 
 export function zoneInTurn(names: readonly string[], turn: number): string {

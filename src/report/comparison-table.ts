@@ -1,15 +1,20 @@
 /** Builds the table that compares the configurations of a lab: a row for each configuration and period, with its service and its data. */
 
 import { NOTHING_LOST } from '../models/id-workload.ts'
+import { formatDuration } from '../util/units.ts'
 import { closingVerdicts } from './closing-verdicts.ts'
 import {
   anomalyCell,
   hasDueTimes,
+  isWideRange,
   latencyCell,
   NOT_MEASURED,
   type RequestClass,
   servedCell,
+  shareCell,
+  throughputCell,
   totalAnomalies,
+  totalRequests,
   worstLatency,
 } from './figure-cells.ts'
 import { DEFAULT_TABLE_LATENCIES, type Figures, type PeriodFigures, type RunFigures } from './figures.ts'
@@ -20,8 +25,8 @@ import type { Table, TableLayout } from './table.ts'
 import { resultCell, verdictsOf } from './verdict-table.ts'
 
 export const WHOLE_RUN = 'whole run'
-/** A load that is stopped gives up its last few requests, which needs no note. */
-const MIN_SENT_SHARE = 0.99
+/** Reads and writes get columns of their own if their served shares differ by this much. */
+const MIN_SHARE_GAP = 0.1
 
 /** One configuration in one period. */
 export interface ComparedRow {
@@ -70,11 +75,30 @@ function figureColumns(suites: readonly SuiteResult[]): readonly Column<readonly
     })),
   )
   return [
-    { name: 'served', cell: servedCell },
+    { name: servedHeader(suites), cell: servedCell },
+    ...(suites.some(servesUnequally) ? BY_ACCESS : []),
+    { name: 'answers/s', cell: throughputCell },
     ...latencies,
     { name: 'stale reads', cell: (rounds) => anomalyCell(totalAnomalies(rounds, 'staleReads')) },
     { name: 'lost writes', cell: (rounds) => anomalyCell(totalAnomalies(rounds, 'lostWrites')) },
   ]
+}
+
+const BY_ACCESS = (['reads', 'writes'] as const).map((access) => ({
+  name: `${access} served`,
+  cell: (rounds: readonly Figures[]) => shareCell(rounds.flatMap((figures) => figures[access] ?? [])),
+}))
+
+function servedHeader(suites: readonly SuiteResult[]): string {
+  const deadlinesMs = [...new Set(suites.flatMap(({ figures }) => figures?.deadlinesMs ?? []))]
+  return deadlinesMs.length === 0 ? 'served' : `served in ${deadlinesMs.map(formatDuration).join(' or ')}`
+}
+
+function servesUnequally({ figures }: SuiteResult): boolean {
+  const all = figures === undefined ? [] : [figures.whole, ...figures.periods].flatMap((period) => [period, ...period.zones])
+  return all.some(
+    ({ reads, writes }) => reads && writes && Math.abs(reads.served / reads.sent - writes.served / writes.sent) >= MIN_SHARE_GAP,
+  )
 }
 
 export function shownStatistics(suites: readonly SuiteResult[]): RunFigures['latencies'] {
@@ -100,7 +124,7 @@ export function comparisonTable(suites: readonly SuiteResult[], layout: TableLay
   ]
   const figures = figureColumns(suites).map(({ name, cell }) => ({
     name,
-    cell: (row: ComparedRow) => cell(row.rounds) + (name === 'served' ? servedMarks(row) : ''),
+    cell: ({ rounds }: ComparedRow) => cell(rounds) + (cell === servedCell && rounds.some(({ isPartial }) => isPartial) ? '*' : ''),
   }))
   const lab = (layout === 'text' ? suites[0]?.file : suites[0]?.title) ?? ''
   return {
@@ -161,10 +185,6 @@ function hasAnomalyOutsidePeriods({ whole, periods }: RunFigures): boolean {
   return (['staleReads', 'lostWrites'] as const).some((name) => (whole[name]?.atLeast ?? 0) > (totalAnomalies(periods, name)?.atLeast ?? 0))
 }
 
-function servedMarks({ suites, rounds }: ComparedRow): string {
-  return (rounds.some(({ isPartial }) => isPartial) ? '*' : '') + (suites.some(({ figures }) => figures?.hasTooFewClients) ? '!' : '')
-}
-
 /** A note appears only if the table has the case that it explains. */
 function notesOf(suites: readonly SuiteResult[], rows: readonly ComparedRow[]): readonly string[] {
   const measured = rows.flatMap(({ rounds }) => rounds)
@@ -175,19 +195,16 @@ function notesOf(suites: readonly SuiteResult[], rows: readonly ComparedRow[]): 
   const isUncounted = measured.some(({ staleReads, lostWrites }) => staleReads?.count === null || lostWrites?.count === null)
   const notes: string[] = []
   if (measured.some(({ due }) => due !== null)) notes.push('Shares and latencies count from when each request was due, sent or not.')
-  if (measured.some(({ due, sent }) => due !== null && sent < due * MIN_SENT_SHARE))
-    notes.push('The load gave up some requests unsent. More clients= may raise served.')
+  if (totalRequests(measured).undecided > 0 || latencies.some(({ value }) => value !== undefined && isWideRange(value)))
+    notes.push('A range: the load could not send every request when it was due.')
   if (periodColumns(rows).length > 0 && rows.some(({ period }) => period === null))
     notes.push(`${WHOLE_RUN}: all requests, also those between the periods.`)
   if (measured.some(({ staleReads }) => (staleReads?.atLeast ?? 0) > 0))
     notes.push('A stale read missed a write that was acknowledged before the read began.')
   if (!hasDueTimes(measured)) notes.push('sent: these requests have no due times, so the figures can hide a stall.')
-  if (latencies.some(({ value }) => value?.isLowerBound))
-    notes.push('> is a lower bound: requests that were never served decide this latency.')
+  if (latencies.some(({ value }) => value?.isLowerBound)) notes.push('> is a lower bound: requests without an answer decide this latency.')
   if (lacking.length > 0) notes.push(`Where ${lacking.join(' or ')} is missing, there were too few requests for it.`)
   if (isUncounted) notes.push('unknown, or + after a count: the history cannot tell all cases.')
-  if (suites.some(({ figures }) => figures?.hasTooFewClients))
-    notes.push('! The load fell behind before any fault. Raise its clients=, or lower its rate=.')
   if (measured.some(({ isPartial }) => isPartial)) notes.push('* The lab or its history ended early, so these figures cover only a part.')
   if (suites.some(({ earlier }) => earlier !== undefined)) notes.push('The verdict and the figures start at the last reset.')
   if (suites.some(({ round }) => round > 1)) notes.push('Counts cover all rounds. Verdict and latency are those of the worst.')

@@ -4,9 +4,11 @@ import type { LatencyName } from '../util/percentile.ts'
 export const DEFAULT_TABLE_LATENCIES: readonly LatencyName[] = ['p50', 'p99']
 
 export interface Latency {
-  /** The value of the statistic. */
+  /** The value of the statistic, or the upper end of its range. */
   readonly ms: number
-  /** Set if the statistic falls among requests that were never served. They count with the time until their client was next served. */
+  /** The lower end of its range. Present if the load could not send every request when it was due. */
+  readonly leastMs?: number
+  /** Set if `ms` is only a lower bound, because requests without an answer may decide the statistic. */
   readonly isLowerBound?: true
 }
 
@@ -20,13 +22,33 @@ export interface AnomalyCount {
   readonly atLeast: number
 }
 
-export interface Figures {
+export interface Service {
   /** The requests that were due, also those that were never sent. Null if some had no due time, as at `rate=max`. */
   readonly due: number | null
-  /** The requests that were sent. */
+  /** The requests that were sent. A request and its retries are one. */
   readonly sent: number
-  /** The requests that were served. */
+  /** The requests that were answered within the deadline, counted from when they were due. */
   readonly served: number
+  /** The further requests that might have been served, had the load sent them when they were due. */
+  readonly undecided?: number
+}
+
+export interface Throughput {
+  /** The answers that came in the period, whenever their requests were due. */
+  readonly answers: number
+  /** The requests that were due in the period, and never sent. */
+  readonly unsent: number
+  /** For how long a load ran in the period. */
+  readonly seconds: number
+}
+
+export interface Figures extends Service {
+  /** The same counts for the reads of keys. Absent without due times. */
+  readonly reads?: Service
+  /** The same counts for the writes. */
+  readonly writes?: Service
+  /** The answers, and the time in which they came. */
+  readonly throughput?: Throughput
   /**
    * The latencies, from when each request was due. A statistic is absent if it has too few requests. `all` also covers the requests that
    * are neither reads nor writes of a key, such as `lock`.
@@ -54,6 +76,6 @@ export interface RunFigures {
   readonly periods: readonly PeriodFigures[]
   /** The statistics that the table shows. */
   readonly latencies: readonly LatencyName[]
-  /** Set if a load gave up over 1 % of the requests that were due before the first fault. The table marks that with `!`. */
-  readonly hasTooFewClients: boolean
+  /** The deadlines of the requests. Absent in the results of releases that counted an answer however late it came. */
+  readonly deadlinesMs?: readonly number[]
 }

@@ -5,7 +5,6 @@
 
 import type { Verdict } from '../checkers/checker.ts'
 import type { LabEvent } from '../events/event-types.ts'
-import type { DueLatency, LoadShortfall } from '../events/load-shortfall-types.ts'
 import type { ResultFacts } from '../protocol/machine.ts'
 import type { HealthState } from '../protocol/mode.ts'
 import type { AnswerFailure } from '../util/answer-failure.ts'
@@ -296,22 +295,6 @@ export interface Diagnosis {
   readonly cure: string
 }
 
-/** The clients' requests since the last `reset`, without the reads of checkers and the administration of the cluster. */
-export interface RequestSummary extends Partial<DueLatency> {
-  /** The requests that were sent, except those that had waited for less than a second when the last block ended. */
-  readonly total: number
-  /** The requests that succeeded, or failed because of the data, as a `cas` that found another value does. */
-  readonly served: number
-  /** The median latency of the served requests, even of very few. Null if there were none. */
-  readonly p50Ms: number | null
-  /** Their 99th percentile. */
-  readonly p99Ms: number | null
-  /** The time in which some client was sending requests. Zero if nothing was measured. */
-  readonly measuredMs: number
-  /** The part of `measuredMs` in which requests were not served within a second, weighted by the share of the clients that this hit. */
-  readonly unservedMs: number
-}
-
 /** An error in the words of a real server or its client. */
 export interface ClientError {
   /** The error's text. */
@@ -402,12 +385,8 @@ export interface SuiteResult {
   readonly operations: { readonly ok: number; readonly fail: number; readonly info: number; readonly conflicts?: number }
   /** The most frequent error texts since the last `reset`, in that order. Those of the final reads count too. Absent if there are none. */
   readonly clientErrors?: readonly ClientError[]
-  /** The counts and latencies of the requests that were sent. Present with `configuration`, if a cluster ran. */
-  readonly requests?: RequestSummary
   /** The figures of the comparison table, since the last `reset`. Present with `configuration` or with periods, if a cluster ran. */
   readonly figures?: RunFigures
-  /** Set if the loads since the last `reset` fell far behind their rates. */
-  readonly shortfall?: LoadShortfall
   /** The cluster's health over time, in order. */
   readonly ribbon: readonly HealthSpan[]
   /** The outage that the users of an application saw. Absent if no write went through an application. */

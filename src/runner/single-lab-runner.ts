@@ -3,7 +3,6 @@
 import { collectEvidence, type Evidence, lastStateOf } from '../lab/application/diagnosis/evidence.ts'
 import { type BaselineKind, baselineKindOf, takeBaseline } from '../lab/checks/recovery/baseline.ts'
 import { waitUntilReady } from '../lab/context/cluster-readiness.ts'
-import { shortfallField } from '../lab/exercised/load-shortfall.ts'
 import { hasNoRequest, outOfScopeOf } from '../lab/expect/check-runner.ts'
 import { Lab } from '../lab/lab.ts'
 import { writeLabText } from '../lab/results/result-files.ts'
@@ -37,7 +36,6 @@ import { IncidentCollector } from './incident-collector.ts'
 import { NOTHING_JUDGED } from './judged-results.ts'
 import { LabForecast } from './lab-forecast.ts'
 import type { LabSource } from './lab-loader.ts'
-import { requestSummaryOf } from './request-summary.ts'
 import { noteCluster } from './result-notes.ts'
 import { type ApplicationResult, applicationResultOf, buildSuiteResult, type ComparisonResult } from './suite-result.ts'
 
@@ -219,8 +217,7 @@ class SuiteRunner {
       this.#verdicts = this.#incidents.verdicts
       this.#operations = operationCountsOf(lab)
       const { signal, source, labRun } = this.#options
-      if (labRun.configuration !== undefined) this.#measureConfiguration(lab)
-      this.#comparison = { ...this.#comparison, ...shortfallField(lab.run) }
+      if (labRun.configuration !== undefined) this.#noteConfigurationChanges()
       if (this.#shouldContinue && !lab.resetting) await judgeUnderFaults(lab, signal)
       if (!lab.resetting && !signal.aborted) {
         const finalChecks = await this.#runFinalChecks(lab)
@@ -270,9 +267,9 @@ class SuiteRunner {
     return (await runFinalChecks(lab, source.lab.checks, reached, signal)).map(acceptValid)
   }
 
-  #measureConfiguration({ run }: Lab): void {
+  #noteConfigurationChanges(): void {
     const changes = requestOverridesOf(this.#options.labRun, this.#options.run)
-    this.#comparison = { requests: requestSummaryOf(run), ...(changes.length > 0 && { configurationChanges: changes }) }
+    this.#comparison = changes.length === 0 ? {} : { configurationChanges: changes }
   }
 
   #hasTable({ run }: Lab): boolean {
@@ -415,7 +412,8 @@ class SuiteRunner {
       ms,
     })
     if (this.#lacksProgram) return { ...result, lacksProgram: true }
-    const hasJudged = lab?.session.hasJudged === true || this.#options.labRun.challenge !== undefined
+    const hasMeasured = result.figures?.periods.some(({ sent }) => sent > 0) === true
+    const hasJudged = hasMeasured || lab?.session.hasJudged === true || this.#options.labRun.challenge !== undefined
     if (hasJudged || exitOfSuite({ ...result, warnings: [] }) !== exit.passed) return result
     return { ...result, warnings: [...(result.warnings ?? []), { ...NOTHING_JUDGED, file: result.file }] }
   }

@@ -30,7 +30,7 @@ import { notesOfResult, type SessionNotes } from './result-notes.ts'
 export type ApplicationResult = Pick<SuiteResult, 'outage' | 'writeCounts' | 'crashes'>
 
 /** What the tables need to compare the runs of a lab. */
-export type ComparisonResult = Pick<SuiteResult, 'requests' | 'figures' | 'shortfall' | 'historyVerdicts' | 'configurationChanges'>
+export type ComparisonResult = Pick<SuiteResult, 'figures' | 'historyVerdicts' | 'configurationChanges'>
 
 export interface SuiteResultInput {
   readonly source: LabSource

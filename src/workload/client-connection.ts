@@ -5,8 +5,6 @@ import type { Settings } from '../protocol/mode.ts'
 
 /** One client's connection to the cluster. The caller starts one operation at a time. */
 export interface ClientConnection {
-  /** How long a load that stops must wait for this client's operation, if that is longer than usual. */
-  readonly drainMs?: number
   /** Starts an operation. Exactly one result with the same `id` follows through `onResult`, but never before `invoke` has returned. */
   invoke(operation: Operation): void
   /** Restricts the nodes that the client may contact; null allows all. */

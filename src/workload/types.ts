@@ -3,7 +3,7 @@
 import type { HistoryEvent, OperationRequest } from '../history/event-types.ts'
 import type { EndpointId, InspectQuery, OperationResult } from '../protocol/machine.ts'
 import type { RunObserver, Settings } from '../protocol/mode.ts'
-import type { Backlog } from './load/backlog.ts'
+import type { UnsentRequests } from './load/due-requests.ts'
 
 /** A client that runs one operation at a time and queues the rest. */
 export type ClientEventListener = RunObserver['onEvent']
@@ -34,15 +34,27 @@ export interface KeyDistribution {
   readonly zipf: boolean
 }
 
-/** The shortest time between two requests of the spare clients. It is well below any idle timeout of a connection. */
-export const SPARE_INTERVAL_MS = 100
+/** A load's retries of a request that got no answer. */
+export interface RetryPolicy {
+  /** The most retries of one request. */
+  readonly count: number
+  /** The retries that each request earns, such as 0.1. Absent without a budget. */
+  readonly budget?: number | undefined
+  /** The codes of failures that the protocol has declared to be answers. */
+  readonly answerCodes?: readonly string[] | undefined
+}
 
-/** The parameters of `load start clients=3 keys=10 rate=200/s mix=put:40,get:50,cas:10`. */
+/** The parameters of `load start keys=10 rate=200/s mix=put:40,get:50,cas:10`. */
 export interface LoadPlan {
+  /** The load's endpoints in the network, each of which is a client. Further clients share them: see `endpointOf`. */
   readonly clients: readonly EndpointId[]
-  /** Further clients, which send only while all of `clients` wait for their answers. */
-  readonly spareClients?: readonly EndpointId[]
-  /** The zone of each client, the spare ones included. Absent without zones. */
+  /** The most clients at once. Default: only `clients`. */
+  readonly maxClients?: number
+  /** Set if the user chose no number of clients. At `rate=max`, such a load uses only `clients`. */
+  readonly isOpen?: boolean
+  /** Set if further clients must perform `OPEN_SESSION` before they are as fast as the others. */
+  readonly opensSessions?: boolean
+  /** The zone of each endpoint. Absent without zones. */
   readonly zones?: Readonly<Record<EndpointId, string>>
   /** The round trip between the furthest zones. Absent without zones. */
   readonly roundTripMs?: number
@@ -58,31 +70,42 @@ export interface LoadPlan {
   readonly transactions?: { readonly isolation?: string }
   /** A number above the integers that earlier operations used, for a driver that generates the operations. Default 0. */
   readonly firstValue?: number
+  /** Whether some writes go to keys that are written only once. */
+  readonly hasOnceKeys?: boolean
+  /** The length to which written values are padded. */
+  readonly valueBytes?: number | undefined
+  readonly retries?: RetryPolicy | undefined
+  /** The time from when a request is due in which its answer counts as service. */
+  readonly deadlineMs: number
   readonly timeoutMs: number
   readonly seed: string
 }
 
-export interface LatencySummary {
-  readonly count: number
-  readonly meanMs: number
-  readonly p50Ms: number
-  readonly p90Ms: number
-  readonly p99Ms: number
-  readonly maxMs: number
+/** What `load set` changes. */
+export interface LoadChange {
+  readonly rate?: number | undefined
+  readonly clients?: number | undefined
 }
 
 /** A progress report that the load generator's worker thread sends a few times a second. */
 export interface LoadReport {
-  /** The history events since the last report. The report's counts and latencies, however, cover the whole load. */
+  /** The history events since the last report. The report's counts, however, cover the whole load. */
   readonly events: readonly HistoryEvent[]
   readonly ok: number
   readonly fail: number
   /** How many of the failed operations lost to another one, as a `cas` can without any fault. */
   readonly conflicts: number
   readonly info: number
-  readonly latency: LatencySummary
-  /** Like `events`, it covers the time since the last report. */
-  readonly backlog: Backlog
+  /** How many of the operations were retries. */
+  readonly retries: number
+  /** The requests since the last report that were not sent when they were due. */
+  readonly late: readonly { readonly dueNs: number; readonly startNs: number }[]
+  /** The requests that the load has given up since the last report. */
+  readonly unsent: readonly UnsentRequests[]
+  /** The overdue requests that the load may still send. */
+  readonly queued: readonly UnsentRequests[]
+  /** Requests have been due up to this time. */
+  readonly dueUntilNs: number
   /** The present rate, and when it was set. */
   readonly rate: number
   readonly rateSinceNs: number
@@ -93,11 +116,13 @@ export interface LoadReport {
 /** An operation that a load client is about to run. */
 export type GeneratedOperation = Omit<OperationRequest, 'timeoutMs'> & { readonly timeoutMs?: number }
 
-/** Chooses the operations of one load client. */
+/** Chooses the operations of the clients on one endpoint. */
 export interface OperationSource {
   /** Returns the next operation, or null if this client has none now. Its `timeoutMs` overrides the plan's. */
-  next(): GeneratedOperation | null
-  recordResult(operation: GeneratedOperation, result: OperationResult): void
+  next(client: EndpointId): GeneratedOperation | null
+  /** Returns the operation that retries an earlier one. Default: the same again. */
+  retryOf?(client: EndpointId, operation: GeneratedOperation): GeneratedOperation
+  recordResult(client: EndpointId, operation: GeneratedOperation, result: OperationResult): void
 }
 
 export interface LoadOptions {
@@ -119,11 +144,10 @@ export interface Drain {
 }
 
 export interface LoadGenerator {
-  /** Restricts the nodes that this client may contact; null allows all. */
-  setReachable(client: EndpointId, nodes: readonly EndpointId[] | null): void
+  /** Restricts the nodes that the clients on this endpoint may contact; null allows all. */
+  setReachable(endpoint: EndpointId, nodes: readonly EndpointId[] | null): void
   set(name: string, value: string): void
-  /** Replaces the plan's `rate` from now on. */
-  setRate(rate: number): void
-  /** Stops issuing operations, waits up to half a second for those in flight, and resolves to the final report. */
+  change(change: LoadChange): void
+  /** Stops sending requests, gives those in flight the time of the deadline, and resolves to the final report. */
   stop(drain?: Drain): Promise<LoadReport>
 }

@@ -15,7 +15,7 @@ const period = (name, fields = {}) => ({
   ...{ latency: { read: latencies, write: latencies, all: latencies }, ...fields },
 })
 const figures = (whole = {}, fields = {}) => ({
-  ...{ whole: period(null, whole), periods: [], latencies: ['p50', 'p99'], hasTooFewClients: false },
+  ...{ whole: period(null, whole), periods: [], latencies: ['p50', 'p99'] },
   ...fields,
 })
 const result = run(
@@ -48,11 +48,22 @@ test('long names and wide figures fit 80 columns', () => {
   const wide = (name, ms) => {
     const unknown = { count: null, atLeast: 0 }
     const latency = { read: slow(ms), write: slow(ms), all: {} }
-    return period(name, { due: 123_456, served: ms, latency, staleReads: unknown, lostWrites: unknown, isPartial: true })
+    return period(name, {
+      due: 123_456,
+      served: ms,
+      undecided: 9_999,
+      latency,
+      throughput: { answers: ms, unsent: ms, seconds: 1 },
+      reads: { due: 9, sent: 9, served: 1, undecided: 1 },
+      writes: { due: 9, sent: 9, served: 7, undecided: 1 },
+      staleReads: unknown,
+      lostWrites: unknown,
+      isPartial: true,
+    })
   }
   const periods = [period('calm'), wide('a name of 24 characters.', 100_000)]
   const names = ['dynamo n=6 r=local w=local quorum=strict', 'raft']
-  const table = tableOf(...names.map((configuration) => ({ configuration, figures: figures({}, { periods, hasTooFewClients: true }) })))
+  const table = tableOf(...names.map((configuration) => ({ configuration, figures: figures({}, { periods }) })))
   expect(table.rows).toHaveLength(4)
   expect(textTables([...tables, table]).filter(({ length }) => length > 80)).toEqual([])
 })
@@ -70,10 +81,29 @@ test('the share covers all rounds, and is 100% only if every request was served'
   expect([1000, 999, 0].map(after)).toEqual(['100% of 10000', '99.9% of 10000', '90% of 10000'])
 })
 
-test('a note says if the load left requests unsent', () => {
-  const notesOf = (sent) => tableOf({ figures: figures({ due: 1000, sent, served: sent }) }).notes.join()
-  expect(notesOf(900)).toContain('clients=')
-  expect(notesOf(995)).not.toContain('clients=')
+test('what the load could not send makes a figure a range', () => {
+  const latency = {
+    read: { p50: { ms: 900, leastMs: 2 }, p99: { ms: 0, isLowerBound: true } },
+    write: { p50: { ms: 21, leastMs: 20 } },
+    all: {},
+  }
+  const whole = { sent: 800, served: 700, undecided: 250, latency, throughput: { answers: 800, unsent: 200, seconds: 10 } }
+  expect(rowOf({ figures: figures(whole, { deadlinesMs: [200] }) })).toMatchObject({
+    'served in 200ms': '70–95% of 1000',
+    'answers/s': '80–100',
+    'read p50': '2.0ms–900ms',
+    'write p50': '21ms',
+    'read p99': 'unknown',
+  })
+})
+
+test('reads and writes get shares of their own only if these differ', () => {
+  const service = (served) => ({ due: 500, sent: 500, served })
+  expect(rowOf({ figures: figures({ reads: service(500), writes: service(0) }) })).toMatchObject({
+    'reads served': '100%',
+    'writes served': '0%',
+  })
+  expect(rowOf({ figures: figures({ reads: service(500), writes: service(490) }) })).not.toHaveProperty('reads served')
 })
 
 test('requests without due times get no share', () => {

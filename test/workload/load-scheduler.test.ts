@@ -1,24 +1,31 @@
 import { expect, test } from 'vitest'
 import type { OperationResult } from '../../src/protocol/machine.ts'
 import { RunClock } from '../../src/util/io/run-clock.ts'
+import { OperationGenerator } from '../../src/workload/load/operation-generator.ts'
 import { LoadScheduler } from '../../src/workload/load/scheduler.ts'
 import type { LoadPlan } from '../../src/workload/types.ts'
 
-const PLAN: LoadPlan = { clients: ['l1', 'l2'], keys: 3, rate: 0, mix: { put: 1, get: 1 }, timeoutMs: 1_000, seed: '7' }
+const PLAN: LoadPlan = { clients: ['l1', 'l2'], keys: 3, rate: 0, mix: { put: 1, get: 1 }, deadlineMs: 1_000, timeoutMs: 1_000, seed: '7' }
 const MS = 1_000_000
 
 interface Desk {
   readonly crew: LoadScheduler
-  readonly asked: { readonly client: string; readonly id: number }[]
+  readonly asked: { readonly client: string; readonly id: number; readonly f: string }[]
   /** The current time on the run's clock. */
   nowNs: number
   answer(at: number, result?: Partial<OperationResult>): void
 }
 
 function desk(plan: Partial<LoadPlan> = {}): Desk {
-  const asked: { client: string; id: number }[] = []
+  const asked = []
   const clock = new RunClock(0n, () => BigInt(made.nowNs))
-  const crew = new LoadScheduler({ plan: { ...PLAN, ...plan }, epoch: 1, clock })
+  const crew = new LoadScheduler({
+    plan: { ...PLAN, ...plan },
+    epoch: 1,
+    clock,
+    sourceOf: (at) => new OperationGenerator({ ...PLAN, ...plan, endpoint: `l${at + 1}`, epoch: 1 }),
+    send: (client, id, request) => void asked.push({ client, id, ...request }),
+  })
   const made: Desk = {
     crew,
     asked,
@@ -29,8 +36,6 @@ function desk(plan: Partial<LoadPlan> = {}): Desk {
       crew.finish(operation.client, { id: operation.id, outcome: 'ok', attempts: 1, ...result })
     },
   }
-  for (const client of [...(plan.clients ?? PLAN.clients), ...(plan.spareClients ?? [])])
-    crew.add(client, { invoke: (id) => void asked.push({ client, id }) })
   return made
 }
 
@@ -48,7 +53,7 @@ test('every operation is one invoke and one completion, with the times they happ
   made.crew.start()
   made.nowNs = 5 * MS
   made.answer(0, { node: 'n2' })
-  const { events, upToNs, ok, latency } = made.crew.report()
+  const { events, upToNs, ok } = made.crew.report()
   expect(events.map(({ type, client, time }) => `${type} ${client} ${time}`)).toEqual([
     'invoke l1 0',
     `ok l1 ${5 * MS}`,
@@ -56,8 +61,6 @@ test('every operation is one invoke and one completion, with the times they happ
   ])
   expect(upToNs).toBe(5 * MS)
   expect(ok).toBe(1)
-  expect(latency).toMatchObject({ count: 1 })
-  expect(latency.p50Ms).toBeCloseTo(5, 1)
   expect(made.crew.report().events).toEqual([])
 })
 
@@ -118,7 +121,7 @@ test.each([
   const made = desk({ rate })
   made.crew.start()
   serveFor(made, 2_000)
-  made.crew.setRate(next)
+  made.crew.change({ rate: next })
   expect(serveFor(made, 1_000)).toBe(count)
 })
 
@@ -126,7 +129,7 @@ test('a change of rate keeps only one of the overdue operations', () => {
   const made = desk({ rate: 1_000 })
   made.crew.start()
   made.nowNs = 5_000 * MS
-  made.crew.setRate(10)
+  made.crew.change({ rate: 10 })
   expect(serveFor(made, 1_000)).toBe(11)
 })
 
@@ -134,7 +137,7 @@ test('a load whose rate is set more often than it sends keeps that rate', () => 
   const made = desk({ rate: 1 })
   made.crew.start()
   for (let i = 0; i < 12; i++) {
-    made.crew.setRate(1)
+    made.crew.change({ rate: 1 })
     serveFor(made, 250)
   }
   expect(made.asked.length).toBe(3)
@@ -163,37 +166,85 @@ test('operations in flight at the end are recorded as unknown, and late answers 
   expect([info, ok]).toEqual([1, 0])
 })
 
-/** Runs a load for a minute against a server that works on one request at a time, and hangs from second 10 to second 20. */
-function loadThroughHang(serviceMs: number): { readonly sentMs: readonly number[]; readonly spareMs: number[]; readonly waiting: number } {
-  const spareClients = Array.from({ length: 250 }, (_, at) => `l${at + 3}`)
-  const load = desk({ rate: 100, spareClients })
-  const sentMs: number[] = []
-  let [answered, workedMs] = [0, 0]
-  load.crew.start()
-  for (let ms = 0; ms < 60_000; ms += 2) {
-    load.nowNs = ms * MS
-    if (answered < load.asked.length && (ms < 10_000 || ms >= 20_000)) workedMs += 2
-    if (workedMs >= serviceMs) {
-      load.answer(answered++)
-      workedMs = 0
-    }
-    load.crew.issueDue()
-    while (sentMs.length < load.asked.length) sentMs.push(ms)
-  }
-  const spareMs = sentMs.filter((_, at) => spareClients.includes(load.asked[at].client))
-  return { sentMs, spareMs, waiting: load.asked.length - answered }
+const OPEN = { rate: 100, isOpen: true, maxClients: 3_000 }
+const clientsOf = ({ asked }: Desk) => asked.map(({ client }) => client)
+
+function waitFor(made: Desk, ms: number): void {
+  for (const endNs = made.nowNs + ms * MS; made.nowNs < endNs; made.crew.issueDue()) made.nowNs += 2 * MS
 }
 
-test('spare clients send ten requests a second during a hang, and none outside it', () => {
-  const { sentMs, spareMs } = loadThroughHang(2)
-  expect(Math.max(...sentMs.slice(1).map((ms, at) => ms - sentMs[at]))).toBe(100)
-  expect(spareMs.filter((ms) => ms < 10_000 || ms > 20_300)).toEqual([])
+test('an open load takes a further client of the next endpoint for each request that is due, up to its limit', () => {
+  const made = desk({ ...OPEN, maxClients: 5 })
+  made.crew.start()
+  waitFor(made, 100)
+  expect(clientsOf(made)).toEqual(['l1', 'l2', 'l101', 'l102', 'l201'])
+  expect(made.crew.report()).toMatchObject({ late: [], queued: [{ count: 4 }] })
 })
 
-test.each([50, 300, 700])('a server that needs %i ms for each request clears the backlog of a hang', (serviceMs) => {
-  const { spareMs, waiting } = loadThroughHang(serviceMs)
-  expect(spareMs.length).toBeGreaterThan(5)
-  expect(waiting).toBeLessThanOrEqual(PLAN.clients.length)
+test('a calm open load keeps to its first clients, and so does one at rate=max', () => {
+  const made = desk(OPEN)
+  made.crew.start()
+  serveFor(made, 1_000)
+  made.crew.change({ rate: 0 })
+  serveFor(made, 10)
+  expect(new Set(clientsOf(made))).toEqual(new Set(PLAN.clients))
+})
+
+test.each([1, 2, 7])('a running load can be given %i clients', (clients) => {
+  const made = desk({ rate: 100 })
+  made.crew.start()
+  made.crew.change({ clients })
+  waitFor(made, 500)
+  expect(made.asked).toHaveLength(clients)
+})
+
+test('spare clients open their sessions outside the history, and only while the store answers', () => {
+  const made = desk({ ...OPEN, opensSessions: true })
+  made.crew.openSessions()
+  expect(made.asked).toHaveLength(16)
+  for (let at = 0; at < made.asked.length; at++) made.answer(at)
+  expect([made.asked.length, made.crew.report().events]).toEqual([100, []])
+  const prepared = clientsOf(made)
+  made.crew.start()
+  waitFor(made, 1_000)
+  expect(clientsOf(made).slice(100).sort()).toEqual(prepared.sort())
+})
+
+test('a retry is marked, writes a value of its own, and follows only a request without an answer', () => {
+  const made = desk({ clients: ['l1'], rate: 1, mix: { put: 1 }, retries: { count: 2, answerCodes: ['sold-out'] } })
+  made.crew.start()
+  waitFor(made, 1_000)
+  for (const at of [0, 1, 2]) made.answer(at, { outcome: at === 0 ? 'info' : 'fail', code: 'timeout' })
+  waitFor(made, 1_000)
+  made.answer(3, { outcome: 'fail', code: 'sold-out' })
+  const invocations = made.crew.report().events.filter(({ type }) => type === 'invoke')
+  expect(invocations.map(({ retry }) => retry)).toEqual([undefined, true, true, undefined])
+  expect(new Set(invocations.map(({ value }) => value)).size).toBe(4)
+  expect(new Set(invocations.slice(0, 3).map(({ key }) => key)).size).toBe(1)
+})
+
+test.each([
+  [undefined, 3_000],
+  [0.1, 10 + 99],
+  [0, 10],
+])('with a budget of %s, 1,000 failing requests get %i retries', (budget, retries) => {
+  const made = desk({ ...OPEN, retries: { count: 3, budget } })
+  made.crew.start()
+  for (let answered = 0; made.nowNs < 10_000 * MS;) {
+    waitFor(made, 2)
+    while (answered < made.asked.length) made.answer(answered++, { outcome: 'fail', code: 'overloaded' })
+  }
+  expect(made.crew.report().retries).toBe(retries)
+})
+
+test.each([
+  [8, 20],
+  [500, 100],
+])('in ten seconds at %i puts a second, %i go to keys that are written once', (rate, count) => {
+  const made = desk({ ...OPEN, rate, mix: { put: 1 }, hasOnceKeys: true })
+  made.crew.start()
+  serveFor(made, 10_000)
+  expect(Object.values(Object.groupBy(made.asked, ({ key }) => key)).filter(({ length }) => length === 1)).toHaveLength(count)
 })
 
 test('a zone whose client is stalled keeps its share of the rate, which no other zone sends', () => {
@@ -204,7 +255,7 @@ test('a zone whose client is stalled keeps its share of the rate, which no other
     for (const [at, { client }] of made.asked.entries()) if (client === 'l1') made.answer(at)
   }
   made.crew.drain()
-  const { unsent } = made.crew.report().backlog
+  const { unsent } = made.crew.report()
   expect(made.asked.filter(({ client }) => client === 'l1')).toHaveLength(150)
   expect(new Set(unsent.map(({ zone }) => zone))).toEqual(new Set(['far']))
   expect(Math.round(unsent.reduce((sum, { count }) => sum + count, 0))).toBe(148)

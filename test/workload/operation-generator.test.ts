@@ -2,11 +2,11 @@ import { describe, expect, test } from 'vitest'
 import { OperationGenerator, type OperationGeneratorOptions } from '../../src/workload/load/operation-generator.ts'
 import type { GeneratedOperation } from '../../src/workload/types.ts'
 
-const base: OperationGeneratorOptions = { client: 'l1', keys: 3, mix: { put: 40, get: 50, cas: 10 }, seed: '7', epoch: 1 }
+const base: OperationGeneratorOptions = { endpoint: 'l1', keys: 3, mix: { put: 40, get: 50, cas: 10 }, seed: '7', epoch: 1 }
 
 function choices(count: number, options: Partial<OperationGeneratorOptions> = {}): GeneratedOperation[] {
   const workload = new OperationGenerator({ ...base, ...options })
-  return Array.from({ length: count }, () => workload.next())
+  return Array.from({ length: count }, () => workload.next(options.endpoint ?? 'l1'))
 }
 
 function written({ f, value }: GeneratedOperation): string[] {
@@ -16,7 +16,7 @@ function written({ f, value }: GeneratedOperation): string[] {
 
 test('no value is written twice, by any client, in any load of a run', () => {
   const mix = { put: 1, cas: 1, append: 1 }
-  const all = ['l1', 'l2', 'l11'].flatMap((client) => [1, 2, 11].flatMap((epoch) => choices(500, { client, epoch, mix })))
+  const all = ['l1', 'l2', 'l11'].flatMap((client) => [1, 2, 11].flatMap((epoch) => choices(500, { endpoint: client, epoch, mix })))
   const values = all.flatMap(written)
   expect(new Set(values).size).toBe(values.length)
   expect(values.length).toBe(4_500)
@@ -24,7 +24,7 @@ test('no value is written twice, by any client, in any load of a run', () => {
 
 test('the same seed generates the same operations, and another client gets different ones', () => {
   expect(choices(50)).toEqual(choices(50))
-  expect(choices(50, { client: 'l2' }).map(({ key }) => key)).not.toEqual(choices(50).map(({ key }) => key))
+  expect(choices(50, { endpoint: 'l2' }).map(({ key }) => key)).not.toEqual(choices(50).map(({ key }) => key))
 })
 
 test('follows the operation mix and uses every key', () => {
@@ -65,21 +65,21 @@ describe('the expected value of a cas', () => {
 
   test('is null at first, then the value it last wrote', () => {
     const workload = only()
-    const first = workload.next()
+    const first = workload.next('l1')
     expect(old(first)).toBeNull()
-    workload.recordResult(first, { id: 1, outcome: 'ok', attempts: 1 })
-    expect(old(workload.next())).toBe(written(first)[0])
+    workload.recordResult('l1', first, { id: 1, outcome: 'ok', attempts: 1 })
+    expect(old(workload.next('l1'))).toBe(written(first)[0])
   })
 
   test('is the value returned by the last conflict', () => {
     const workload = only()
-    workload.recordResult(workload.next(), { id: 1, outcome: 'fail', code: 'conflict', was: 'theirs', attempts: 1 })
-    expect(old(workload.next())).toBe('theirs')
+    workload.recordResult('l1', workload.next('l1'), { id: 1, outcome: 'fail', code: 'conflict', was: 'theirs', attempts: 1 })
+    expect(old(workload.next('l1'))).toBe('theirs')
   })
 
   test('does not come from a write whose outcome is unknown', () => {
     const workload = only()
-    workload.recordResult(workload.next(), { id: 1, outcome: 'info', code: 'timeout', attempts: 1 })
-    expect(old(workload.next())).toBeNull()
+    workload.recordResult('l1', workload.next('l1'), { id: 1, outcome: 'info', code: 'timeout', attempts: 1 })
+    expect(old(workload.next('l1'))).toBeNull()
   })
 })

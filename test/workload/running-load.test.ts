@@ -22,7 +22,7 @@ function sourceOf(...operations: GeneratedOperation[]): OperationSource {
 
 function startLoad(options: Pick<RunningLoadOptions, 'connect'> & Partial<RunningLoadOptions>): Promise<RunningLoad> {
   return RunningLoad.start({
-    plan: { clients: ['l1', 'l2'], keys: 1, rate: 0, mix: { get: 1 }, timeoutMs: 1_000, seed: '1' },
+    plan: { clients: ['l1', 'l2'], keys: 1, rate: 0, mix: { get: 1 }, deadlineMs: 1_000, timeoutMs: 1_000, seed: '1' },
     epoch: 1,
     clock: new RunClock(),
     nodes: ['n1'],

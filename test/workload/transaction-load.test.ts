@@ -9,7 +9,16 @@ import { RunningLoad } from '../../src/workload/load/running-load.ts'
 async function operationsOf(mix: Record<string, number>, epoch = 1): Promise<Operation[]> {
   const operations: Operation[] = []
   const load = await RunningLoad.start({
-    plan: { clients: ['l1', 'l2', 'l3'], keys: 3, rate: 0, mix, timeoutMs: 1_000, seed: '1', transactions: { isolation: 'snapshot' } },
+    plan: {
+      clients: ['l1', 'l2', 'l3'],
+      keys: 3,
+      rate: 0,
+      mix,
+      deadlineMs: 1_000,
+      timeoutMs: 1_000,
+      seed: '1',
+      transactions: { isolation: 'snapshot' },
+    },
     epoch,
     clock: new RunClock(),
     nodes: ['n1'],

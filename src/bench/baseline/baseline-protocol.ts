@@ -111,7 +111,7 @@ export class FrameBatcher {
 
 /** Passes each frame that arrives for a virtual port to `onFrame`. */
 export function listenForFrames(socket: RelaySocket, port: number, onFrame: (kind: FrameKind, id: number, fromPort: number) => void): void {
-  socket.listen(port, {
+  socket.listen(port, `v${port}`, {
     receive: (fromPort, bytes) => {
       for (let at = 0; at + 7 <= bytes.length; at += Math.max(7, u16(bytes, at))) {
         const kind = KINDS[bytes[at + 2] ?? 0]

@@ -61,7 +61,7 @@ class TrafficGenerator {
     this.#virtualPorts = virtualPorts
     for (const [i, socket] of this.#sockets.entries()) {
       const receive = (from: number, bytes: Uint8Array): void => this.#onDatagram(i, Buffer.from(bytes), from)
-      socket.listen(virtualPorts[i] ?? 0, { receive, fail: (error) => assert(false, error.message) })
+      socket.listen(virtualPorts[i] ?? 0, `n${i + 1}`, { receive, fail: (error) => assert(false, error.message) })
     }
     this.#closedLoop = perSecond === 0
     this.#latencies = []

@@ -180,7 +180,8 @@ function loadCommand(round: Round, part: PartLoad): string {
   const isBroker = offersOnly('push', 'take')
   // Transactions take new lists in each load by themselves.
   const firstKey = position === 0 || offersOnly('txn') || isBroker ? '' : ` first-key=${firstKeyOf(position, choices.keys)}`
-  return `${timed} keys=${choices.keys ?? (isBroker ? QUEUES : keys)}${firstKey}${mix === undefined ? '' : ` mix=${mix}`}`
+  const once = mode.operations.includes('put') && choices.keys === undefined ? ' once=on' : ''
+  return `${timed} keys=${choices.keys ?? (isBroker ? QUEUES : keys)}${firstKey}${mix === undefined ? '' : ` mix=${mix}`}${once}`
 }
 
 /** Each part takes new keys, so as not to overwrite what an earlier one has lost. */

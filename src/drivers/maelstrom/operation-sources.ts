@@ -20,7 +20,7 @@ function sourceOf(generator: Generator, worker: number, via: EndpointId): Operat
       current = generator.next(worker)
       return current === null ? null : requestOf(current, via)
     },
-    recordResult(_request, result) {
+    recordResult(_client, _request, result) {
       if (current !== null) generator.onCompletion?.(worker, current, completionOf(result))
     },
   }

@@ -2,7 +2,8 @@
 
 import { setTimeout as pause } from 'node:timers/promises'
 import { isDataError } from '../../protocol/data-errors.ts'
-import type { EndpointId, Operation } from '../../protocol/machine.ts'
+import { endpointOf } from '../../protocol/endpoint-ids.ts'
+import { type EndpointId, OPEN_SESSION, type Operation } from '../../protocol/machine.ts'
 import { isTooLarge } from '../../protocol/size-limits.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { quotation } from '../../util/quotation.ts'
@@ -168,6 +169,7 @@ export class ServerConnection implements ClientConnection {
   }
 
   async #perform({ session, node }: Target, operation: Operation, client: ClientContext): Promise<Outcome> {
+    if (operation.f === OPEN_SESSION) return { outcome: 'ok', node }
     const { signal } = client
     let outcome: Outcome
     try {
@@ -219,10 +221,10 @@ export class ServerConnection implements ClientConnection {
     if (node !== null) this.#turn = this.#nodesInOrder().indexOf(node) + 1
   }
 
-  /** Near nodes come first. Among equally near ones, each client begins at another. */
+  /** Near nodes come first. Among equally near ones, each endpoint begins at another. */
   #nodesInOrder(): readonly EndpointId[] {
     const { id, nodes } = this.#options
-    const first = Math.max(0, Number(/\d+/.exec(id)?.[0] ?? 1) - 1)
+    const first = Math.max(0, Number(/\d+/.exec(endpointOf(id))?.[0] ?? 1) - 1)
     return this.#nearestFirst(rotated(nodes, first))
   }
 

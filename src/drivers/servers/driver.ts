@@ -9,7 +9,7 @@ import { keepsData } from '../../modes/servers/settings.ts'
 import type { PacketLoss } from '../../network/tcp/packet-loss.ts'
 import type { ConnectionObserver, ServerSide } from '../../network/tcp/relayed-connection.ts'
 import { TcpRelay } from '../../network/tcp/tcp-relay.ts'
-import { isNode } from '../../protocol/endpoint-ids.ts'
+import { endpointOf, isNode } from '../../protocol/endpoint-ids.ts'
 import { FATAL_LINE_EVENT } from '../../protocol/fatal-line.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import { passedNames } from '../../protocol/program-environment.ts'
@@ -153,9 +153,9 @@ export class ServerDriver implements Driver {
       helpers: host.helpers,
       // A server outside the cluster may serve data of its own.
       isLive: (id) => host.isLive(id) && system.operator?.absent.has(id) !== true,
-      isLinked: (a, b) => relay.isLinked(a, b),
-      distanceMs: (from, to) => relay.distanceMs(from, to),
-      addressOf: async (client, member, port) => ({ port: host.portOf(member, port), host: await relay.route(client, member) }),
+      isLinked: (a, b) => relay.isLinked(endpointOf(a), b),
+      distanceMs: (from, to) => relay.distanceMs(endpointOf(from), to),
+      addressOf: async (client, member, port) => ({ port: host.portOf(member, port), host: await relay.route(endpointOf(client), member) }),
       settingsApplied: () => this.#settingsApplied,
       mask: (text) => host.secrets.mask(text),
       afterCommand: () => relay.updateRoles(),

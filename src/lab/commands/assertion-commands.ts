@@ -2,15 +2,17 @@
 
 import type { AssertionCommand, Expectation, SettingChange } from '../../language/command-ast.ts'
 import { findTimeoutConflict } from '../../language/zone-settings.ts'
+import { NOTHING_LOST } from '../../models/id-workload.ts'
 import { waitUntilReady } from '../context/cluster-readiness.ts'
 import { type CommandScope, resolveNodes } from '../context/command-context.ts'
 import { noteExpectedFailures } from '../exercised/asserted-failure.ts'
 import { warnIfNothingCounted } from '../exercised/counter-warnings.ts'
 import type { AlwaysMonitor } from '../expect/always-monitor.ts'
+import { holdsForCount } from '../expect/counter-claims.ts'
 import { createFactReader } from '../expect/fact-reader.ts'
 import { holdsIn } from '../expect/health-expectation.ts'
-import { omissionToStore } from '../expect/omission.ts'
 import { expectOfEndedRequests } from '../expect/open-requests.ts'
+import { describeRange } from '../expect/value-range.ts'
 import { warnIfCountedEarlier, warnIfNoOperation } from '../expect/warnings/stale-evidence.ts'
 import { warnIfOnlyPredicted } from '../expect/warnings/unconfirmed-health.ts'
 import { type CommandOutcome, ok, Refusal } from '../run/command-outcome.ts'
@@ -62,6 +64,8 @@ async function expectAndWarn(scope: CommandScope, expectation: Expectation): Pro
   const { not, claim } = expectation
   const statement = claim.kind === 'statement' ? claim.statement : null
   if (not && statement?.kind === 'verdict') session.statedViolations.add(statement.checker)
+  const isAboutLoss = claim.kind === 'comparison' && claim.fact.kind === 'figure' && claim.fact.figure.name === 'lost-writes'
+  if (isAboutLoss && !holdsForCount(session, expectation, 0)) session.statedViolations.add(NOTHING_LOST)
   // A check is as recent as its own evidence.
   if (statement?.kind === 'verdict' && !not) session.hasJudged = true
   else session.noteJudged(run.clock.nowNs())
@@ -88,14 +92,17 @@ async function executeLet(scope: CommandScope, command: Extract<AssertionCommand
   if (command.value.kind === 'set') {
     const { ids } = await resolveNodes(scope, command.value.set)
     session.variables.set(command.variable, ids)
-    session.omissions.delete(command.variable)
+    session.ranges.delete(command.variable)
     return ok(`$${command.variable} is ${ids.join(' ')}`)
   }
   const [observation, ...more] = await (await createFactReader(scope, command.value.fact))()
   if (observation === undefined || more.length > 0) throw new Refusal('"let" stores exactly one value, so ask about exactly one node')
   if (observation.silent !== undefined) throw new Refusal(`${observation.of} cannot be determined: ${observation.silent}`)
   session.variables.set(command.variable, observation.ids ?? observation.value)
-  session.omissions.set(command.variable, omissionToStore(observation.omission, command.variable))
+  // A ratio of two calm latencies would magnify their slight ranges.
+  const range = observation.range?.isSlight === true ? undefined : observation.range
+  session.ranges.set(command.variable, range)
+  if (range !== undefined) return { ...ok(`$${command.variable} is ${describeRange(range)}`), note: range.why }
   const outcome = ok(`$${command.variable} is ${observation.value ?? 'none'}`)
   return observation.remark === undefined ? outcome : { ...outcome, note: observation.remark }
 }

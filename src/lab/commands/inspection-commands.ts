@@ -24,7 +24,6 @@ import { liveChecksInUse } from '../checks/mode-checks.ts'
 import { hasTransfer } from '../checks/transaction-writes.ts'
 import { type CommandScope, resolveNodes } from '../context/command-context.ts'
 import { readSubject } from '../context/subject-reader.ts'
-import { shortfallSince } from '../exercised/load-shortfall.ts'
 import { checksInUse } from '../expect/check-runner.ts'
 import { runChecks } from '../expect/check-sequence.ts'
 import { formatClockOffset, measureClockOffset } from '../expect/clock-offset.ts'
@@ -279,7 +278,6 @@ async function check(scope: CommandScope, name: string | null, except: readonly 
 
 async function writeReport({ run }: CommandScope): Promise<CommandOutcome> {
   run.history.settle()
-  if (run.load.starts > 0) run.events.emit('shortfall', undefined, { shortfall: shortfallSince(run, 0) })
   await run.sceneTracker.checkHistoryNow()
   await run.events.settle()
   const file = join(run.folder.path, 'report.html')

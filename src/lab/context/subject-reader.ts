@@ -6,8 +6,16 @@ import type { ClusterInspector, Mode, SubjectSpec } from '../../protocol/mode.ts
 import { clusterPortOf } from '../run/cluster-inspector.ts'
 import { Refusal } from '../run/command-outcome.ts'
 import type { Run } from '../run/run.ts'
-import type { Omission } from '../session/omission-types.ts'
 import type { Session } from '../session/session.ts'
+
+export interface ValueRange {
+  readonly low: number
+  readonly high: number
+  /** Why the value is not known exactly, and what to do. */
+  readonly why: string
+  /** Set for a latency whose ends do not differ much. A calm load has such delays too. */
+  readonly isSlight?: boolean
+}
 
 /** One observed value of a fact. A fact about several nodes has one observation per node, and must hold for each. */
 export interface FactObservation {
@@ -19,8 +27,8 @@ export interface FactObservation {
   readonly silent?: string
   /** The reason why the value is only a lower bound. A comparison that a higher value would change is undecided. */
   readonly mayGrow?: string
-  /** Set if the value rests on a latency that leaves requests out. */
-  readonly omission?: Omission | undefined
+  /** Set if only a range is known, in which `value` lies. */
+  readonly range?: ValueRange | undefined
   /** A remark on the value, for the text of a failed claim. */
   readonly remark?: string
   /** Explains a null value, and says what to type. */

@@ -12,14 +12,12 @@ import { messageOf } from '../../util/error-message.ts'
 import { awaitLoadReports } from '../checks/mode-checks.ts'
 import { abortableDelay, type CommandScope } from '../context/command-context.ts'
 import type { Run } from '../run/run.ts'
-import type { OmittedRequests } from '../session/omission-types.ts'
 import type { CountBaseline } from '../session/session.ts'
 import type { ClaimEvaluation, ClaimEvaluator } from './claim-evaluation.ts'
 import { FAULT_SETTLE_MS } from './claim-wait.ts'
 import { EffectWatch } from './effect-watch.ts'
 import { createEvaluator } from './expectation-evaluator.ts'
 import { excuseOfClaim } from './stall-excuse.ts'
-import { omittedSoFar, warnIfLatencyOmitted } from './warnings/omitted-latency.ts'
 import { warnIfNoOperation, warnOfStaleEvidence } from './warnings/stale-evidence.ts'
 
 const POLL_MS = 100
@@ -67,8 +65,8 @@ interface ArmedRule {
   lastEvaluation: ClaimEvaluation | null
   /** The conclusive evaluations on the current cluster. */
   evidence: Evidence
-  /** The requests with which the rule might not have held. */
-  omitted: OmittedRequests | undefined
+  /** An evaluation in which the rule held for only a part of a range. Unless the rule is violated later, its result is then unknown. */
+  doubt: ClaimEvaluation | null
   judgement: AlwaysResult | null
   /** The violation, as long as no request explains it. */
   unexplained: BrokenRule | null
@@ -112,7 +110,7 @@ export class AlwaysMonitor {
       brokenSinceNs: null,
       lastEvaluation: null,
       evidence: NO_EVIDENCE,
-      omitted: undefined,
+      doubt: null,
       judgement: null,
       unexplained: null,
     }
@@ -245,7 +243,6 @@ export class AlwaysMonitor {
     if (coverageOf(rule.evidence, last) === 'stale')
       warnOfStaleEvidence(scope, `"always ${rule.expectation.text}" was not judged after "${last?.text}": ${whyUndecided(rule)}`)
     warnIfNoOperation(scope, rule.expectation)
-    warnIfLatencyOmitted(scope, rule.expectation, rule.omitted)
   }
 
   async #finalResult(rule: ArmedRule, patient: boolean): Promise<AlwaysResult> {
@@ -254,6 +251,7 @@ export class AlwaysMonitor {
     await this.#explain(rule)
     const { judgement, brokenSinceNs, expectation, evidence } = rule
     if (judgement !== null) return judgement
+    if (rule.doubt !== null) return this.#recordFailure(rule, rule.doubt, run)
     if (coverageOf(evidence, run.changes.last) === 'none')
       return this.#recordFailure(rule, { holds: false, undecided: true, actual: whyUndecided(rule) }, run)
     const { text } = expectation
@@ -286,8 +284,9 @@ export class AlwaysMonitor {
     const scope = this.#scopeOf(rule)
     const evaluation = await this.#evaluate(rule, scope)
     rule.lastEvaluation = evaluation
-    // A rule with `within` tolerates a passing violation, so only its last evaluation counts.
-    rule.omitted = rule.expectation.time?.kind === 'within' ? evaluation.omitted : omittedSoFar(rule.omitted, evaluation)
+    // A rule with `within` tolerates a passing violation, and a slight range is common while a latency has few requests.
+    if (evaluation.range !== undefined) rule.doubt = evaluation
+    else if (rule.expectation.time?.kind === 'within' || rule.doubt?.range?.isSlight === true) rule.doubt = null
     // Ignore an inconclusive poll, as when a node does not answer. A history check is the exception: it runs only once, so its result is
     // then `unknown`.
     const undecided = evaluation.undecided && !isCheckerVerdict(rule)

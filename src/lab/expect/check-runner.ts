@@ -33,6 +33,8 @@ import type { TimedVerdict } from '../run/checking/unchecked-operations.ts'
 import { oldestOpenNs } from '../run/history-queries.ts'
 import { withUnknownInitialValues } from '../run/resume/unknown-initial-values.ts'
 import type { Run } from '../run/run.ts'
+import { listRequests } from './figures/requests.ts'
+import { UNSENT } from './value-range.ts'
 
 /** Returns the names of the mode's checks that apply to the operations in the history. An empty history gets the key-value checks. */
 export function checksInUse(run: Run): readonly string[] {
@@ -99,8 +101,10 @@ export async function runCheck(run: Run, name: string): Promise<Verdict> {
 }
 
 /** Compares the evidence of a pass with the last change. A repair takes nothing from what the operations before it have shown. */
-function weigh({ changes }: Run, name: string, verdict: Verdict): Verdict {
+function weigh(run: Run, name: string, verdict: Verdict): Verdict {
+  const { changes } = run
   if (verdict.verdict !== 'valid') return verdict
+  if (name === availableChecker.name && hasUndecidedRequest(run)) return withLeftOut(verdict, [UNSENT])
   const change = name === INVARIANTS_CHECK ? changes.last : changes.lastDisturbance
   switch (coverageOf(verdict.evidence, change)) {
     case 'none':
@@ -110,6 +114,13 @@ function weigh({ changes }: Run, name: string, verdict: Verdict): Verdict {
     case 'current':
       return verdict
   }
+}
+
+/** Whether a request was never sent, or so late that its answer would not have come in time. The history shows neither. */
+function hasUndecidedRequest({ history, load: { schedule } }: Run): boolean {
+  if (schedule.wasPunctual) return false
+  const requests = listRequests(history.writtenEvents(), schedule, 0)
+  return requests.some(({ state, dueNs, sentNs, endNs }) => state === 'unsent' || (dueNs < sentNs && endNs - dueNs > RESPONSE_DEADLINE_NS))
 }
 
 const OPEN_OPERATIONS_POLL_MS = 50

@@ -1,5 +1,5 @@
 import type { ClusterInspector } from '../../protocol/mode.ts'
-import type { OmittedRequests } from '../session/omission-types.ts'
+import type { ValueRange } from '../context/subject-reader.ts'
 
 /** `earlier` is as in `FactReader`. */
 export type ClaimEvaluator = (earlier?: ClusterInspector) => Promise<ClaimEvaluation>
@@ -16,8 +16,8 @@ export interface ClaimEvaluation {
   /** Set if the claim holds only through a failure that the nodes have yet to notice. Labs use such a claim to wait until they have. */
   readonly isFailureUnnoticed?: boolean
   readonly actual: string
-  /** Set if the claim holds, but might not with these requests, which a latency leaves out. */
-  readonly omitted?: OmittedRequests
+  /** Set if the claim is undecided because it holds for only a part of this range. */
+  readonly range?: ValueRange
   /** The violation that a check found. It is shown to the user when `expect not …` asked for a violation. */
   readonly wanted?: string
   /** The check that found it. */

@@ -10,7 +10,6 @@ import type { Change } from '../run/change-log.ts'
 import { type CommandOutcome, fail, ok, unknown } from '../run/command-outcome.ts'
 import { effectTimeMs } from '../run/effect-time.ts'
 import { mayAddWait } from '../run/lab-timers.ts'
-import type { OmittedRequests } from '../session/omission-types.ts'
 import { judgeUnrecorded, judgeWithoutReads } from './check-runner.ts'
 import type { ClaimEvaluation, ClaimEvaluator } from './claim-evaluation.ts'
 import { changeAheadOf, EffectWatch } from './effect-watch.ts'
@@ -18,7 +17,6 @@ import { createEvaluator } from './expectation-evaluator.ts'
 import { debounceHealth } from './health-expectation.ts'
 import { heldBefore } from './held-before.ts'
 import { expectRecovered } from './recovery.ts'
-import { omittedSoFar, warnIfLatencyOmitted } from './warnings/omitted-latency.ts'
 import { warnOfScheduledChange } from './warnings/stale-evidence.ts'
 
 const POLL_MS = 20
@@ -50,23 +48,16 @@ export async function executeExpect(scope: CommandScope, expectation: Expectatio
   const plain = await createEvaluator(scope, expectation)
   const startNs = run.clock.nowNs()
   const time = timeBoundOf(scope, expectation)
-  const mustLast = time?.kind === 'for' || time?.steadyMs !== undefined
-  let omitted: OmittedRequests | undefined
   const poll: Poll = {
     scope,
     expectation,
-    async evaluate(earlier) {
-      const evaluation = await plain(earlier)
-      if (earlier === undefined) omitted = mustLast && evaluation.holds ? omittedSoFar(omitted, evaluation) : evaluation.omitted
-      return debounceHealth(scope, expectation, evaluation)
-    },
+    evaluate: async (earlier) => debounceHealth(scope, expectation, await plain(earlier)),
     pollMs: queriesEveryNode(scope, expectation) ? LIVE_POLL_MS : POLL_MS,
     withinMs: (time?.ms ?? 0) * scope.session.patience,
     elapsedMs: () => (run.clock.nowNs() - startNs) / 1e6,
   }
   const outcome = await judge(poll, time)
   if (signal.aborted) return unknown('interrupted', `${expectation.text}: the wait was cancelled`)
-  if (outcome.status === 'ok') warnIfLatencyOmitted(scope, expectation, omitted)
   return outcome
 }
 

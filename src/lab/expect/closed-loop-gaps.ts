@@ -7,10 +7,10 @@ import type { EventColumns } from '../../history/event-columns.ts'
 import { isUserClient } from '../../protocol/endpoint-ids.ts'
 import type { Span } from '../../report/stalls.ts'
 import { percentile } from '../../util/percentile.ts'
-import { MAX_OVERDUE_NS } from '../../workload/load/backlog.ts'
+import { MAX_OVERDUE_NS } from '../../workload/load/due-requests.ts'
 import { firstIndexSince, isServedAt } from '../run/history-queries.ts'
 import type { Run } from '../run/run.ts'
-import type { Wait } from './due-waits.ts'
+import type { Sample } from './figures/request-statistics.ts'
 
 /** The shortest outage in a run with faults. In one without, a pause shorter than `RESPONSE_DEADLINE_NS` is taken for the machine's. */
 const MIN_OUTAGE_NS = 100e6
@@ -19,7 +19,7 @@ const MIN_OUTAGE_MEDIANS = 10
 /** The requests of an outage are due at this many evenly spaced times. */
 const STEPS = 100
 
-export function heldBackSince({ history, load, requests }: Pick<Run, 'history' | 'load' | 'requests'>, sinceNs: number): Wait[] {
+export function heldBackSince({ history, load, requests }: Pick<Run, 'history' | 'load' | 'requests'>, sinceNs: number): Sample[] {
   const events = history.writtenEvents()
   const lastNs = events.length === 0 ? 0 : events.timeAt(events.length - 1)
   // A history that reached its size limit lacks the later answers.
@@ -54,20 +54,20 @@ function gapsOf(events: EventColumns, { fromNs, toNs }: Span, has: (client: stri
   return [...gaps, ...[...servedNs.values()].map((lastNs) => ({ fromNs: lastNs, toNs }))]
 }
 
-function heldBackIn(gaps: readonly Span[], sinceNs: number, minOutageNs: number): Wait[] {
+function heldBackIn(gaps: readonly Span[], sinceNs: number, minOutageNs: number): Sample[] {
   const lengthsNs = gaps.map(durationNs).sort((a, b) => a - b)
   const outageNs = Math.max(minOutageNs, MIN_OUTAGE_MEDIANS * (percentile(lengthsNs, 0.5) ?? 0))
   const usualNs = lengthsNs.filter((ns) => ns < outageNs)
   const requestsPerNs = usualNs.length / usualNs.reduce((sum, ns) => sum + ns, 1)
   return gaps.flatMap((gap) => {
-    if (durationNs(gap) < outageNs || gap.toNs <= sinceNs) return []
+    if (requestsPerNs === 0 || durationNs(gap) < outageNs || gap.toNs <= sinceNs) return []
     const beginNs = Math.max(gap.fromNs, sinceNs)
     const stepNs = (gap.toNs - beginNs) / STEPS
     return Array.from({ length: STEPS }, (_, step) => {
       const fromNs = beginNs + (step + 0.5) * stepNs
       // A load with this rate would have given these up.
-      const isUnserved = gap.toNs - fromNs > MAX_OVERDUE_NS
-      return { fromNs, toNs: gap.toNs, count: stepNs * requestsPerNs, isUnserved }
+      const ns = gap.toNs - fromNs > MAX_OVERDUE_NS ? Number.POSITIVE_INFINITY : gap.toNs - fromNs
+      return { ns, count: stepNs * requestsPerNs }
     })
   })
 }

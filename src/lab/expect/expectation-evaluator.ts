@@ -11,14 +11,13 @@ import { findModeCheck, judgeLiveCheck } from '../checks/mode-checks.ts'
 import type { CommandScope } from '../context/command-context.ts'
 import { type FactObservation, findSubject } from '../context/subject-reader.ts'
 import { Refusal } from '../run/command-outcome.ts'
-import type { OmittedRequests } from '../session/omission-types.ts'
 import { readAnomalies } from './anomaly-subject.ts'
 import { runCheck } from './check-runner.ts'
 import type { ClaimEvaluator } from './claim-evaluation.ts'
 import { operandValue } from './counter-claims.ts'
 import { createFactReader } from './fact-reader.ts'
 import { evaluateHealth } from './health-expectation.ts'
-import { decisiveOmission } from './omission.ts'
+import { compareRanges, describeRange } from './value-range.ts'
 import { warnIfConstant } from './warnings/comparison-warning.ts'
 import { warnIfVerdictStale } from './warnings/stale-evidence.ts'
 import { noteAssumptions } from './warnings/unconfirmed-health.ts'
@@ -43,18 +42,18 @@ async function comparisonEvaluator(scope: CommandScope, comparison: Comparison, 
   const { not } = expectation
   const reading = await createFactReader(scope, fact)
   const wanted = operandValue(scope.session, operand)
-  const limit = { value: wanted, omission: operand.kind === 'variable' ? scope.session.omissions.get(operand.name) : undefined }
+  const limit = { value: wanted, range: operand.kind === 'variable' ? scope.session.ranges.get(operand.name) : undefined }
   const rules = comparisonRulesOf(scope, comparison)
   // The absence of a leader is no evidence that the leader is another node.
   const needsValue = wanted !== null && fact.kind === 'mode' && isLeaderSubject(scope.run.mode, fact.name)
-  const named = operand.kind === 'variable' ? ` ($${operand.name} = ${wanted ?? 'none'})` : ''
+  const named = operand.kind === 'variable' ? ` ($${operand.name} ${describeValue(limit, '')})` : ''
   const unit = unitOf(fact)
   const describe = (shown: FactObservation | undefined): string => {
     const remark = shown?.remark === undefined ? '' : ` (${shown.remark})`
-    return `${shown?.of ?? 'it'} = ${shown?.value ?? 'none'}${unit}${remark}${named}`
+    return `${shown?.of ?? 'it'} ${describeValue(shown ?? { value: null }, unit)}${remark}${named}`
   }
-  const omittedIn = (observation: FactObservation): OmittedRequests | undefined =>
-    decisiveOmission(observation, limit, (left, right) => compareValues(left, op, right, rules) !== not)
+  const holdsFor = (observation: FactObservation): boolean | null =>
+    compareRanges(observation, op, limit, (left, right) => compareValues(left, op, right, rules))
   const decide = (observation: FactObservation): FactObservation => {
     const { value, mayGrow } = observation
     if (mayGrow === undefined) return observation
@@ -63,24 +62,29 @@ async function comparisonEvaluator(scope: CommandScope, comparison: Comparison, 
   }
   return async (earlier) => {
     const observations = (await reading(earlier)).map(decide)
-    const wrong = observations.find(({ value, silent }) => silent === undefined && compareValues(value, op, wanted, rules) === not)
+    const wrong = observations.find((each) => each.silent === undefined && holdsFor(each) === not)
     const silent = observations.find((each) => each.silent !== undefined)
     // A node that is down does not hide a violation on another one.
     if (silent !== undefined && wrong === undefined)
       return { holds: false, undecided: true, actual: `${silent.of} cannot be determined: ${silent.silent}` }
+    const doubtful = wrong === undefined ? observations.find((each) => holdsFor(each) === null) : undefined
+    const range = doubtful && (doubtful.range ?? limit.range)
+    if (range !== undefined) return { holds: false, undecided: true, actual: `${describe(doubtful)}: ${range.why}`, range }
     const vacant = needsValue && wrong === undefined ? observations.find(({ value }) => value === null) : undefined
     if (vacant !== undefined) return { holds: false, undecided: true, early: true, isVacant: true, actual: describe(vacant) }
     if (wrong === undefined && earlier === undefined)
       warnIfConstant(scope, expectation, comparison, { wanted, observed: observations.map(({ value }) => value) })
-    const actual = describe(wrong ?? observations[0])
-    if (wrong !== undefined) return { holds: false, undecided: false, actual }
-    const omitted = observations.map(omittedIn).find((each) => each !== undefined)
-    return { holds: true, undecided: false, actual, ...(omitted !== undefined && { omitted }) }
+    return { holds: wrong === undefined, undecided: false, actual: describe(wrong ?? observations[0]) }
   }
+}
+
+function describeValue({ value, range }: Pick<FactObservation, 'value' | 'range'>, unit: string): string {
+  return range === undefined ? `= ${value ?? 'none'}${unit}` : `is ${describeRange(range, unit)}`
 }
 
 function unitOf(fact: Comparison['fact']): string {
   if (fact.kind === 'figure' && fact.figure.name === 'served') return '%'
+  if (fact.kind === 'figure' && fact.figure.name === 'throughput') return '/s'
   return fact.kind === 'application' && fact.name === 'outage' ? 'ms' : ''
 }
 

@@ -1,9 +1,9 @@
 /** Reads the current value of a fact, the left side of a comparison in `expect`. Polling is left to the caller. */
 
 import type { CountName, Fact } from '../../language/command-ast.ts'
+import { isUserClient } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { ClusterInspector, HealthState } from '../../protocol/mode.ts'
-import { plural } from '../../util/plural.ts'
 import { observeApplication } from '../application/application-facts.ts'
 import { type CommandScope, resolveNodes } from '../context/command-context.ts'
 import { type FactObservation, findSubject, readSubject } from '../context/subject-reader.ts'
@@ -13,11 +13,13 @@ import type { Run } from '../run/run.ts'
 import type { CountBaseline } from '../session/session.ts'
 import { readAnomalies } from './anomaly-subject.ts'
 import { measureClockOffset } from './clock-offset.ts'
-import { unsentSince } from './due-waits.ts'
+import { OPERATION_COUNTERS } from './counter-claims.ts'
+import { countOf } from './figures/request-statistics.ts'
+import { unsentSince } from './figures/requests.ts'
 import { lamportTime, lastSentMessage, orderOfEvents } from './happened-before-queries.ts'
-import { countOf, countUnserved, type LatencyFact, latencyMs, minSamplesOf, waitsSince } from './latency-statistics.ts'
+import { readLatencyFact } from './latency-subjects.ts'
 import { linkCounters, type MetricCounters, nodeCounters, sumCounter, USAGE_METRICS } from './metric-counters.ts'
-import { omissionOfLatency, omissionOfRatio, roundRatio } from './omission.ts'
+import { type Reading, rangeReading, ratioReading, UNSENT } from './value-range.ts'
 
 /** With `earlier`, a subject of the mode and `failed` are read from that state of the cluster. */
 export type FactReader = (earlier?: ClusterInspector) => Promise<readonly FactObservation[]>
@@ -54,9 +56,9 @@ async function observe(
     }
     case 'acked':
     case 'unknown':
-      return { of: `${fact.kind}(${fact.client ?? 'all'})`, value: await count(scope, fact.kind, fact.client) }
+      return { of: `${fact.kind}(${fact.client ?? 'all'})`, ...(await readCounter(scope, fact.kind, fact.client)) }
     case 'count':
-      return { of: fact.name, value: await count(scope, fact.name) }
+      return { of: fact.name, ...(await readCounter(scope, fact.name, null)) }
     case 'metric': {
       const [of, value] = [`metric(${fact.name})`, await metric(scope, fact.name)]
       return value === null && USAGE_METRICS.includes(fact.name) ? { of, value, silent: 'no node has measured it' } : { of, value }
@@ -80,7 +82,7 @@ async function observe(
       return value === undefined ? { of, value: null, silent: `${fact.client ?? 'a client'} must commit first` } : { of, value }
     }
     case 'latency':
-      return latency(scope, fact)
+      return { of: `${fact.isFromDue ? 'due-' : ''}latency(${fact.of})`, ...readLatencyFact(run, scope.session.mark.ns, fact) }
     case 'figure':
       return (await import('./figures/figure-subjects.ts')).readFigure(scope, fact)
     case 'ratio':
@@ -143,7 +145,14 @@ function baselineOf({ session, ruleBaseline }: CommandScope): CountBaseline {
   return ruleBaseline?.() ?? session.mark
 }
 
-async function count(scope: CommandScope, name: CountName | 'acked' | 'unknown', client: string | null = null): Promise<number> {
+/** Each request that a load did not send could have raised a count of operations. */
+async function readCounter(scope: CommandScope, name: CountName | 'acked' | 'unknown', client: string | null): Promise<Reading> {
+  const value = await count(scope, name, client)
+  if (!OPERATION_COUNTERS.includes(name) || isUserClient(client ?? '')) return { value }
+  return rangeReading(value, value + countOf(unsentSince(scope.run.load.schedule, baselineOf(scope).ns)), UNSENT)
+}
+
+async function count(scope: CommandScope, name: CountName | 'acked' | 'unknown', client: string | null): Promise<number> {
   const { run, session } = scope
   switch (name) {
     case 'elections':
@@ -166,18 +175,6 @@ async function metric({ run }: CommandScope, name: string): Promise<number | nul
   return sumCounter(ofNodes, name)
 }
 
-function latency({ run, session }: CommandScope, { of, isFromDue }: LatencyFact): FactObservation {
-  const name = `${isFromDue ? 'due-' : ''}latency(${of})`
-  if (isFromDue && run.load.schedule.wasUnlimitedSince(session.mark.ns))
-    return { of: name, value: null, silent: 'no request is ever due at rate=max. Give the load a rate, such as rate=100/s' }
-  const waits = waitsSince(run.history.events(), run.load.schedule, session.mark.ns, isFromDue)
-  const value = latencyMs(waits, of)
-  const silent = `${countOf(waits)} answers are too few to compute this latency; at least ${minSamplesOf(of)} are needed`
-  if (value === null) return { of: name, value, silent }
-  if (Number.isFinite(value)) return { of: name, value, omission: omissionOfLatency(run, session.mark.ns, of, value) }
-  return { of: name, value, remark: `${countUnserved(waits)} of ${plural(countOf(waits), 'request')} never served` }
-}
-
 function ratio({ session }: CommandScope, { over, under }: Extract<Fact, { kind: 'ratio' }>): FactObservation {
   const of = `ratio($${over}, $${under})`
   const [a, b] = [over, under].map((name) => session.variables.get(name))
@@ -185,9 +182,7 @@ function ratio({ session }: CommandScope, { over, under }: Extract<Fact, { kind:
     throw new Refusal(`${of} needs two numbers: $${over} is ${describeVariable(a)}, $${under} ${describeVariable(b)}`)
   if (b === 0) return { of, value: null, silent: `$${under} is 0` }
   if (Number.isNaN(a / b)) return { of, value: null, silent: `$${over} and $${under} are both infinite` }
-  const { omissions } = session
-  const omission = omissionOfRatio({ value: a, omission: omissions.get(over) }, { value: b, omission: omissions.get(under) })
-  return { of, value: roundRatio(a / b), omission }
+  return { of, ...ratioReading(a, b, session.ranges.get(over), session.ranges.get(under)) }
 }
 
 function describeVariable(value: unknown): string {

@@ -6,6 +6,7 @@ import { isServedBy } from '../../checkers/availability.ts'
 import { formatHistoryTime } from '../../checkers/explain/value-format.ts'
 import type { EventColumns } from '../../history/event-columns.ts'
 import type { HistoryEvent } from '../../history/event-types.ts'
+import { endpointOf } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { HttpRequestTemplate } from '../../protocol/mode.ts'
 import { formatReportDuration } from '../../report/formats/reporter-phrases.ts'
@@ -24,7 +25,7 @@ export interface Explanation {
   readonly request?: UnservedRequest
 }
 
-/** A *party* is a client or a server that must be seen to work. */
+/** A *party* is an endpoint of the load or a server that must be seen to work. A further client is one while its request may be stuck. */
 export class RecoveryWatch {
   readonly #clients: readonly EndpointId[]
   readonly #write: WriteRequest | undefined
@@ -32,6 +33,8 @@ export class RecoveryWatch {
   readonly #open = new Map<EndpointId, HistoryEvent>()
   /** For each party, since the last failure: when its first request succeeded, and when its latest successful one began. */
   readonly #served = new Map<EndpointId, { readonly firstNs: number; readonly latestBeginNs: number }>()
+  /** The further clients that were waiting at the start or at the last failure. */
+  #waiting = new Set<EndpointId>()
   #inARow = 0
   #counts = { ended: 0, failed: 0 }
   /** The longest time that a request took to get an answer of any kind. */
@@ -55,14 +58,15 @@ export class RecoveryWatch {
 
   /** Adds the requests that were under way just before the event at index `end`. */
   addOpenRequests(history: EventColumns, end: number): void {
-    const unseen = new Set(this.#clients)
-    for (let at = end - 1; at >= 0 && unseen.size > 0; at--)
-      if (unseen.delete(history.clientAt(at) ?? '') && history.typeAt(at) === 'invoke') this.add(history.eventAt(at))
+    const latest = new Map<string | undefined, number>()
+    for (let at = 0; at < end; at++) latest.set(history.clientAt(at), at)
+    for (const at of latest.values()) if (history.typeAt(at) === 'invoke') this.add(history.eventAt(at))
+    this.#waiting = new Set(this.#open.keys())
   }
 
   add(event: HistoryEvent): void {
     const { client = '', node, type, time, error } = event
-    if (!this.#clients.includes(client)) return
+    if (!this.#clients.includes(endpointOf(client))) return
     if (type === 'invoke') return void this.#open.set(client, event)
     const invoke = this.#open.get(client) ?? event
     this.#open.delete(client)
@@ -70,7 +74,7 @@ export class RecoveryWatch {
     if (error !== 'timeout') this.#slowestNs = Math.max(this.#slowestNs, time - invoke.time)
     if (isServedBy(event)) {
       this.#inARow++
-      for (const party of node === undefined ? [client] : [client, node])
+      for (const party of node === undefined ? [client, endpointOf(client)] : [client, endpointOf(client), node])
         this.#served.set(party, { firstNs: this.#served.get(party)?.firstNs ?? time, latestBeginNs: invoke.time })
       return
     }
@@ -78,6 +82,7 @@ export class RecoveryWatch {
     this.#lastFailure = { invoke, completion: event }
     this.#inARow = 0
     this.#served.clear()
+    this.#waiting = new Set(this.#open.keys())
   }
 
   /** Whether a request that began at `beginNs` or earlier has not ended. */
@@ -87,18 +92,25 @@ export class RecoveryWatch {
 
   /** Counts a request that waits far longer than any before it as an outage, from which its client must recover. */
   noteOverdueRequests(nowNs: number): void {
-    for (const [client, { time }] of this.#open) if (time <= nowNs - this.#slowestNs - SLOW_NS) this.#served.delete(client)
+    for (const [client, { time }] of this.#open) {
+      if (time > nowNs - this.#slowestNs - SLOW_NS) continue
+      this.#served.delete(client)
+      this.#waiting.add(client)
+    }
   }
 
   /** Returns when the last party was first served after the last failure; Infinity while one has not been. */
   recoveredNs(servers: readonly EndpointId[]): number {
-    return Math.max(...[...this.#clients, ...servers].map((party) => this.#served.get(party)?.firstNs ?? Number.POSITIVE_INFINITY))
+    return Math.max(
+      ...[...this.#clients, ...this.#waiting, ...servers].map((party) => this.#served.get(party)?.firstNs ?? Number.POSITIVE_INFINITY),
+    )
   }
 
   /** Whether each party has also been served a request that began at `sinceNs` or later. */
   isSteady(servers: readonly EndpointId[], sinceNs: number): boolean {
     const isServed = (party: EndpointId): boolean => (this.#served.get(party)?.latestBeginNs ?? -1) >= sinceNs
-    return this.#inARow >= STEADY_REQUESTS && [...this.#clients, ...servers].every(isServed)
+    const isStuck = this.#open.values().some(({ time }) => time < sinceNs)
+    return this.#inARow >= STEADY_REQUESTS && !isStuck && [...this.#clients, ...servers].every(isServed)
   }
 
   /** Says why the load has not recovered by `nowNs`. */
@@ -117,7 +129,7 @@ export class RecoveryWatch {
     const waiting = `${nameOf(request)} has waited for its answer since +${formatHistoryTime(oldest.time)}, for ${waited}${more}`
     if (failure === null) return { reason: `${silence}: ${waiting}`, request }
     // A failure matters only if the other clients have not been served since.
-    const isFailing = this.#inARow === 0 && others.length + 1 < this.#clients.length
+    const isFailing = this.#inARow === 0 && others.length + 1 < Math.max(this.#clients.length, this.#open.size)
     return { reason: isFailing ? `${waiting}; ${failure.reason}` : waiting, request }
   }
 

@@ -2,26 +2,28 @@
 
 import type { Expectation, Fact } from '../../language/command-ast.ts'
 import type { Span } from '../../report/stalls.ts'
+import { MAX_OVERDUE_NS } from '../../workload/load/due-requests.ts'
 import type { CommandScope } from '../context/command-context.ts'
 import { effectTimeMs } from '../run/effect-time.ts'
 import { countOperations, unservedSpans } from '../run/history-queries.ts'
 import type { LostTime } from '../run/host/lost-time.ts'
 import { counterClaimOf, SUCCESS_COUNTERS } from './counter-claims.ts'
-import { unsentSince } from './due-waits.ts'
 import { createFactReader } from './fact-reader.ts'
-import { countOf, latencyMs, waitsSince } from './latency-statistics.ts'
+import { countOf } from './figures/request-statistics.ts'
+import { unsentSince } from './figures/requests.ts'
+import { latencySpans, spansLatencyMs } from './latency-subjects.ts'
 
 /** Returns a latency or an outage, in ms. Each request gets back the time that it lost, so one stall moves a tail and not a median. */
 export async function durationWithout(scope: CommandScope, fact: Fact, lost: LostTime, period: Span): Promise<number | null> {
   const { run, session } = scope
   if (fact.kind === 'latency') {
-    const waits = waitsSince(run.history.events(), run.load.schedule, session.mark.ns, fact.isFromDue)
+    const waits = latencySpans(run, session.mark.ns, fact.isFromDue)
     const shortened = waits.map((wait) => ({
       ...wait,
       toNs: wait.toNs - lost.msIn(wait) * 1e6,
-      isUnserved: wait.isUnserved === true && !lost.explainsTimeout(wait),
+      isUnanswered: wait.isUnanswered === true && !lost.explainsTimeout(wait),
     }))
-    return latencyMs(shortened, fact.of)
+    return spansLatencyMs(shortened, fact.of)
   }
   const [outage] = await (await createFactReader(scope, fact))()
   return typeof outage?.value === 'number' ? Math.max(0, outage.value - lost.msIn(period)) : null
@@ -33,8 +35,10 @@ export function holdsWithLostRequests({ run, session }: CommandScope, expectatio
   if (claim === null) return false
   const history = run.history.events()
   const since = { ns: period.fromNs }
-  if (claim.counter === 'unsent-ops')
-    return claim.holdsFor(countOf(unsentSince(run.load.schedule, period.fromNs).filter((wait) => !lost.explainsTimeout(wait))))
+  if (claim.counter === 'unsent-ops') {
+    const isExplained = (dueNs: number): boolean => lost.explainsTimeout({ fromNs: dueNs, toNs: dueNs + MAX_OVERDUE_NS })
+    return claim.holdsFor(countOf(unsentSince(run.load.schedule, period.fromNs).filter(({ dueNs }) => !isExplained(dueNs))))
+  }
 
   const count = countOperations(history, claim.counter, since, claim.client)
   const timeouts = unservedSpans(history, period.fromNs, claim.client).filter((request) => lost.explainsTimeout(request)).length

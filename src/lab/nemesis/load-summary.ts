@@ -1,39 +1,60 @@
 /** Words the totals of a load that has stopped: as the line that labs and scripts compare, and as a table for a person. */
-import type { LoadShortfall } from '../../events/load-shortfall-types.ts'
-import { describeShortfall } from '../../report/load-shortfall.ts'
+import { isUserClient } from '../../protocol/endpoint-ids.ts'
+import { describeLatency } from '../../report/figure-cells.ts'
+import type { Latency } from '../../report/figures.ts'
 import { plural } from '../../util/plural.ts'
 import type { LoadReport } from '../../workload/types.ts'
+import { countOf, measureLatency } from '../expect/figures/request-statistics.ts'
+import { listRequests } from '../expect/figures/requests.ts'
+import type { Run } from '../run/run.ts'
 
 const NO_SUCCESS = 'no request succeeded'
+const SHOWN = ['p50', 'p99'] as const
 
-export function loadSummary(totals: LoadReport, shortfall: LoadShortfall | null): string {
-  const parts = [countsOf(totals).join(', '), latenciesOf(totals)?.join(', ') ?? NO_SUCCESS]
-  return [...parts, ...(shortfall === null ? [] : [describeShortfall(shortfall)])].join('; ')
+interface LoadFigures {
+  /** Empty if the history reached its size limit. */
+  readonly latencies: readonly (readonly [name: string, latency: Latency])[]
+  readonly unsent: number
 }
 
-/** The table has at most four rows, which fit below the views on a screen of 80x24. */
-export function loadTable(totals: LoadReport, shortfall: LoadShortfall | null): string[][] {
+/** Measures the latest load as the comparison table does. */
+export function measureLoad({ history, load: { schedule } }: Pick<Run, 'history' | 'load'>, { upToNs }: LoadReport): LoadFigures {
+  const events = history.recorder.events(upToNs)
+  const all = listRequests(events, schedule, schedule.loads.at(-1)?.fromNs ?? 0)
+  const requests = all.filter(({ at }) => at === undefined || !isUserClient(events.clientAt(at) ?? ''))
+  return {
+    latencies: history.recorder.full || requests.length === 0 ? [] : SHOWN.map((name) => [name, measureLatency(requests, name)]),
+    unsent: countOf(requests.filter(({ state }) => state === 'unsent')),
+  }
+}
+
+export function loadSummary(totals: LoadReport, figures: LoadFigures): string {
+  const parts = [countsOf(totals), latenciesOf(totals, figures), unsentOf(figures)]
+  return parts.flatMap((cells) => (cells.length === 0 ? [] : cells.join(', '))).join('; ')
+}
+
+export function loadTable(totals: LoadReport, figures: LoadFigures): string[][] {
   const rows = [
     ['requests', ...countsOf(totals)],
-    ['latency', ...(latenciesOf(totals) ?? [NO_SUCCESS])],
+    ['latency', ...latenciesOf(totals, figures)],
+    ['behind', ...unsentOf(figures)],
   ]
-  if (shortfall === null) return rows
-  const { dueP99Ms, isDueP99LowerBound, unsent, reachedRate, wantedRate } = shortfall
-  // The empty cell puts the two p99 one above the other.
-  if (dueP99Ms !== null) rows.push(['since due', '', `p99 ${isDueP99LowerBound ? '> ' : ''}${formatMs(dueP99Ms)}`])
-  rows.push(['rate', `${reachedRate} of ${wantedRate}/s`, ...(unsent === 0 ? [] : [`${unsent} never sent`])])
-  return rows
+  return rows.filter((row) => row.length > 1)
 }
 
-/** Scripts read the first three counts, so the conflicts come last. */
-function countsOf({ ok, fail, conflicts, info }: LoadReport): string[] {
-  return [`${ok} ok`, `${fail - conflicts} fail`, `${info} unknown`, ...(conflicts === 0 ? [] : [plural(conflicts, 'conflict')])]
+/** Scripts read the first three counts, so the others come last. */
+function countsOf({ ok, fail, conflicts, info, retries }: LoadReport): string[] {
+  const others = [
+    ...(conflicts === 0 ? [] : [plural(conflicts, 'conflict')]),
+    ...(retries === 0 ? [] : [plural(retries, 'retry', 'retries')]),
+  ]
+  return [`${ok} ok`, `${fail - conflicts} fail`, `${info} unknown`, ...others]
 }
 
-function latenciesOf({ latency }: LoadReport): string[] | null {
-  return latency.count === 0 ? null : [`p50 ${formatMs(latency.p50Ms)}`, `p99 ${formatMs(latency.p99Ms)}`]
+function latenciesOf({ ok }: LoadReport, { latencies }: LoadFigures): string[] {
+  return ok === 0 ? [NO_SUCCESS] : latencies.map(([name, latency]) => `${name} ${describeLatency(latency, (ms) => `${ms.toFixed(1)} ms`)}`)
 }
 
-function formatMs(ms: number): string {
-  return `${ms.toFixed(1)} ms`
+function unsentOf({ unsent }: LoadFigures): string[] {
+  return unsent === 0 ? [] : [`${unsent} never sent`]
 }

@@ -13,7 +13,6 @@ import { exit } from '../../util/exit-code-table.ts'
 import { writeFileAtomically } from '../../util/io/atomic-write.ts'
 import { shellQuote } from '../../util/io/command-hint.ts'
 import { endOpenTransactions } from '../commands/transactions/open-transactions.ts'
-import { shortfallField } from '../exercised/load-shortfall.ts'
 import { type AlwaysResult, alwaysResultToCheck } from '../expect/always-monitor.ts'
 import { sessionChecks } from '../run/checking/unchecked-operations.ts'
 import { labComputer } from '../run/host/lab-computer.ts'
@@ -90,7 +89,6 @@ function writeSessionResult(run: Run, record: SessionRecord): void {
     // The event that explains an election by a stall has no duration.
     stalls: events.flatMap((event) => (event.type === 'stall' && typeof event.ms === 'number' ? [stallOf(event, event.time)] : [])),
     ...dilationField(run.dilation?.totals),
-    ...shortfallField(run),
     incidents: [],
     hostLoss: [],
     cut: 'none',

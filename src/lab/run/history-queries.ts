@@ -35,7 +35,7 @@ export function scanOpenOperations(
   history: EventColumns,
   sinceNs: number,
   client: string | null,
-  visit?: (at: number, startNs: number) => void,
+  visit?: (at: number, startNs: number, invokedAt: number) => void,
 ): number[] {
   const open = new Map<number, number>()
   for (let at = firstIndexSince(history, sinceNs); at < history.length; at++) {
@@ -44,7 +44,7 @@ export function scanOpenOperations(
     if (history.typeAt(at) !== 'invoke') {
       const invokedAt = open.get(process)
       open.delete(process)
-      if (invokedAt !== undefined) visit?.(at, history.timeAt(invokedAt))
+      if (invokedAt !== undefined) visit?.(at, history.timeAt(invokedAt), invokedAt)
     } else if (!isSyntheticAt(history, at)) open.set(process, at)
   }
   return [...open.values()]

@@ -8,10 +8,10 @@ import type { SeenCluster } from '../../language/lab-file/saved/session-types.ts
 import { DEFAULT_LEADER_LABELS } from '../../protocol/leader-labels.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { LabNote, LabWarning } from '../../report/warning.ts'
+import type { ValueRange } from '../context/subject-reader.ts'
 import type { Baseline } from '../run/history-queries.ts'
 import { AddedWaits } from './added-waits.ts'
 import { BackgroundWork } from './background-work.ts'
-import type { Omission } from './omission-types.ts'
 import { UnusedNames } from './unused-names.ts'
 
 export type VariableValue = readonly EndpointId[] | string | number | null
@@ -58,8 +58,8 @@ export type ScheduleKind = 'every' | 'fault'
 export class Session {
   readonly patience: number
   readonly variables = new Map<string, VariableValue>()
-  /** What the latencies behind each variable leave out. Every `let` replaces its variable's entry. */
-  readonly omissions = new Map<string, Omission | undefined>()
+  /** The ranges of the variables whose values are not known exactly. */
+  readonly ranges = new Map<string, ValueRange | undefined>()
   /**
    * The numeric variables kept from before the last `reset`. The transcript starts at that reset, so it lacks the `let` commands that
    * defined them.

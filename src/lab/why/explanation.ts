@@ -3,6 +3,7 @@
 import type { LabEvent } from '../../events/event-types.ts'
 import type { PastTrace, TimeSpan } from '../../network/types.ts'
 import type { ZoneMap } from '../../network/zone-map.ts'
+import { endpointOf } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { Mode, Settings } from '../../protocol/mode.ts'
 import type { TimedReason } from '../../protocol/recorded-reason.ts'
@@ -71,7 +72,7 @@ export function mayBeInFlight(
   const distanceMs = longestDistanceMs({ zones })
   if (distanceMs > 0 && span.toNs + distanceMs * 1e6 > nowNs) return true
   return faultsBetween(span.fromNs, span.toNs).some(({ fault, toNs }) => {
-    if ('node' in fault || !senders.some((from) => endpoints.some((to) => fault.covers(from, to)))) return false
+    if ('node' in fault || !senders.some((from) => endpoints.some((to) => fault.covers(endpointOf(from), endpointOf(to))))) return false
     if (fault.effects.includes('rate')) return toNs > nowNs
     return Math.min(toNs, span.toNs) + (fault.delayMs + distanceMs) * 1e6 > nowNs
   })

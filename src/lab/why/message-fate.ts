@@ -1,6 +1,7 @@
 /** Tells what became of a message, and which of the faults then in force can have caused that. */
 
 import type { LinkEffect } from '../../network/fault-plan.ts'
+import { endpointOf } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { ZoneDistance } from '../../protocol/zones.ts'
 import type { FaultPeriod, ProcessFault } from '../run/fault-periods.ts'
@@ -32,7 +33,7 @@ export function fateOf({ from, to, fate, time, left, distance }: RecordedMessage
     periods.flatMap(({ fault, fromNs, toNs }) => {
       if ('node' in fault || fromNs > untilNs || toNs < time) return []
       const effect = fault.effects.find((each) => effects.includes(each))
-      if (effect === undefined || !fault.covers(from, to)) return []
+      if (effect === undefined || !fault.covers(endpointOf(from), endpointOf(to))) return []
       return [{ text: fault.text, name: fault.name === 'link' ? `link ${effect}` : fault.name }]
     })
   if (fate === 'unmapped') return { kind: 'down', causes: [] }

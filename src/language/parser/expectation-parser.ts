@@ -26,7 +26,7 @@ import { joinWithOr } from '../setting-parser.ts'
 import { nearestCommand, nearestWord } from '../spelling-suggestions.ts'
 import { parseLamport, parseOrder, parseSent } from './event-references.ts'
 import { ExpressionLexer, type ExprToken } from './expression-lexer.ts'
-import { FIGURE_SUBJECTS, parseFigure, parseShareBound, parseStatistic } from './figure-parser.ts'
+import { FIGURE_SUBJECTS, parseFigure, parseRateBound, parseShareBound, parseStatistic } from './figure-parser.ts'
 import { exampleNodeSet, parseBracketSet, type SetRules, variableName } from './node-set-parser.ts'
 import { reject, rejectIfDurationTooLong, rejectIfUnavailable } from './parse-errors.ts'
 import { parseSubjectCall } from './subject-call-parser.ts'
@@ -61,7 +61,7 @@ const COMMON_SUBJECTS: readonly (readonly [string, string])[] = [
   ['unknown(C)', 'operations with an unknown outcome since the block began or the last "mark" command'],
   ['failed-ops', 'operations that failed since the block began or the last "mark" command'],
   ['unserved-ops', 'operations without a real answer since the block began or the last "mark" command; a conflict is an answer'],
-  ['unsent-ops', 'requests that a load gave up sending, because it had fallen a second behind its rate or was stopped'],
+  ['unsent-ops', 'requests that a load gave up sending, because all its clients were waiting'],
   ['ended-ops', 'completed operations, with any outcome, since the block began or the last "mark" command'],
   ['faults', 'fault commands since the block began or the last "mark" command'],
   ['messages', 'messages between nodes since the block began or the last "mark" command'],
@@ -164,6 +164,7 @@ function exampleComparison(fact: Fact, { topology: { leaderLabels } = {} }: Mode
   if (fact.kind === 'application') return fact.name === 'outage' ? '< 5s' : '= 0'
   if (fact.kind === 'anomaly') return '= G2-item'
   if (fact.kind === 'figure' && fact.figure.name === 'served') return '>= 99%'
+  if (fact.kind === 'figure' && fact.figure.name === 'throughput') return '>= 90/s'
   return fact.kind === 'mode' && fact.name === leaderLabels?.lead ? '!= none' : '= 1'
 }
 
@@ -222,6 +223,7 @@ function parseSubject(source: string, token: ExprToken, expression: ExpressionLe
     case 'due-latency':
       return { fact: parseLatency(name, expression) }
     case 'served':
+    case 'throughput':
     case 'due-ops':
     case 'read-latency':
     case 'write-latency':
@@ -353,6 +355,7 @@ function parseOperand(expression: ExpressionLexer, fact: Fact, op: ComparisonOp,
   if (fact.kind === 'application' && fact.name === 'outage') return parseOutageBound(token)
   const subject = fact.kind === 'figure' ? fact.figure.name : fact.kind
   if (subject === 'served') return parseShareBound(token)
+  if (subject === 'throughput') return parseRateBound(token)
   if (TIMED_SUBJECTS.includes(subject) && token.text !== 'none' && normalizeDecimal(token.text) === null)
     return parseTimeBound(token, subject, op)
   if (fact.kind === 'predicted') parseHealthState(token)

@@ -16,8 +16,9 @@ const PERIOD_WORD = /^[\p{L}\p{N}][\p{L}\p{M}\p{N}.%/+-]*$/u
 export const FIGURE_SUBJECTS: readonly (readonly [string, string])[] = [
   [
     'served(PERIOD)',
-    'the share of the requests due in a period that were served, as in served(calm) >= 99%; without (PERIOD), this and the next five cover the whole run; add zone=NAME for the clients of one zone',
+    'the share of the requests due in a period that were answered within the deadline, as in served(calm) >= 99%; without (PERIOD), this and the next six cover the whole run; add zone=NAME for the clients of one zone, and of=reads or of=writes',
   ],
+  ['throughput(PERIOD)', 'the answers a second that came in a period, as in throughput(calm) >= 90/s'],
   ['due-ops(PERIOD)', 'the requests that were due in a period, also those that were never sent'],
   ['read-latency(p99,PERIOD)', 'like due-latency, but of the reads that were due in a period'],
   ['write-latency(p99,PERIOD)', 'like due-latency, but of the writes that were due in a period'],
@@ -47,16 +48,32 @@ export function parseFigure(name: Figure['name'], expression: ExpressionLexer, c
   const hasArguments = expression.take(isLatency ? ',' : '(')
   let period: string | null = null
   let zone: string | null = null
-  for (let hasMore = hasArguments; hasMore; hasMore = zone === null && expression.take(',')) {
+  let access: FigureFact['access']
+  const takesAccess = ['served', 'throughput', 'due-ops'].includes(name)
+  for (let hasMore = hasArguments; hasMore; hasMore = expression.take(',')) {
     const { column } = expression
     const words: string[] = []
     while (['word', 'quoted'].includes(expression.peek().kind)) words.push(expression.next().text)
-    if (words.join() === 'zone' && expression.take('=')) zone = requireKnownZone(expression.next().text, column, context)
-    else if (words.length > 0 && period === null) period = periodName(words, column)
-    else reject(`${name}() takes one period, zone=NAME, or both in this order`, column)
+    const option = expression.take('=') ? words.join(' ') : null
+    if (option === 'zone' && zone === null) zone = requireKnownZone(expression.next().text, column, context)
+    else if (option === 'of' && takesAccess && access === undefined) access = parseAccess(expression.next())
+    else if (option === null && words.length > 0 && (period ?? zone ?? access) === undefined) period = periodName(words, column)
+    else reject(`${name}() takes one period, and then zone=NAME${takesAccess ? ', of=reads or of=writes' : ''}`, column)
   }
   if (isLatency || hasArguments) expression.need(')', `after the arguments of ${name}`)
-  return { kind: 'figure', figure, period, zone }
+  return { kind: 'figure', figure, period, zone, ...(access !== undefined && { access }) }
+}
+
+function parseAccess({ text, column }: ExprToken): 'read' | 'write' {
+  if (text !== 'reads' && text !== 'writes') reject(`of= takes reads or writes, not "${text}"`, column)
+  return text === 'reads' ? 'read' : 'write'
+}
+
+/** Returns a bound of `throughput` in answers a second. */
+export function parseRateBound({ text, column }: ExprToken): Operand {
+  const rate = normalizeDecimal(text.replace(/\/s$/, ''))
+  if (rate === null) reject(`"throughput" is compared with a rate like 90/s, not "${text}"`, column)
+  return { kind: 'text', text: rate, exact: false }
 }
 
 /** Returns a bound of `served` in percent. The sign is required, since 1 could mean 1 %, all requests, or one request. */

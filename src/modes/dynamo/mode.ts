@@ -85,6 +85,7 @@ export const dynamo: MachineMode = {
   situations: Object.values(situations),
   operations: DYNAMO_OPERATIONS,
   createNode: (options) => new DynamoNode(options),
+  load: { opensSessions: true },
   createClient: (options) => new DynamoClient(options),
   createHelper: (options) => new DynamoLoadBalancer(options),
   validateSettings: validateDynamoSettings,

@@ -62,7 +62,12 @@ function forSettings(given: Settings): Mode {
     operations: commands.map(({ name }) => name),
     commands,
     health: { ...maelstrom.health, ...(workload.probe === null && { serviceProbe: 'none' }) },
-    load: { ...maelstrom.load, hasOwnWorkload: true, clients: workloadOptionsOf(given, nodes, workload).concurrency },
+    load: {
+      ...maelstrom.load,
+      hasOwnWorkload: true,
+      hasFixedClients: true,
+      clients: workloadOptionsOf(given, nodes, workload).concurrency,
+    },
     display: {
       ...maelstrom.display,
       banner: {

@@ -1,5 +1,5 @@
 /** The client of primary mode. Like a Raft client it talks to the primary, but the `reads` setting may allow replica reads. */
-import type { EndpointId, OperationResult, Output, StepInput } from '../../protocol/machine.ts'
+import { type EndpointId, OPEN_SESSION, type OperationResult, type Output, type StepInput } from '../../protocol/machine.ts'
 import type { ClientMachineOptions } from '../../protocol/mode.ts'
 import { LeaderClient } from '../shared/client/leader-client.ts'
 import { type NodeReply, parseNodeReply, type SeenPosition } from '../shared/client/messages.ts'
@@ -75,7 +75,7 @@ export class PrimaryClient extends LeaderClient {
     }
     // Send role changes such as `promote` to the monitors in turn, since only the leading monitor accepts them.
     if (job.isChange) return this.#monitors[(job.refusals + job.timeouts) % this.#monitors.length] ?? null
-    if (f !== 'get') this.#lastWriteUs = this.nowUs
+    if (f !== 'get' && f !== OPEN_SESSION) this.#lastWriteUs = this.nowUs
     // Only a read's first try may go to a replica. If the replica is behind and refuses, the retry goes to the primary.
     const readsReplica = f === 'get' && via === undefined && job.refusals === 0 && this.#canReadFromReplicas()
     return readsReplica ? this.#pickReadServer(job) : super.targetOf(job)

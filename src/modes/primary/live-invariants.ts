@@ -1,5 +1,5 @@
 /** Invariants of primary mode that are checked on a live cluster, from the servers' statuses and events. */
-import type { InvariantRow, InvariantWatch, LoggedWrite, ViolationDetails } from '../../protocol/display-types.ts'
+import type { InvariantRow, InvariantWatch, LoggedWrite, ViolationDetails, WriteAnswer } from '../../protocol/display-types.ts'
 import { LiveInvariant } from '../../protocol/live-invariant.ts'
 import type { EndpointId, MachineEvent } from '../../protocol/machine.ts'
 import type { NodeView, Settings } from '../../protocol/mode.ts'
@@ -19,6 +19,8 @@ export class PrimaryLiveInvariants implements InvariantWatch {
   readonly #primaries = new BoundedMap<number, EndpointId>(MAX_EPOCHS)
   readonly #stores = new BoundedMap<string, { readonly id: EndpointId; readonly sessionDigest: string }>(MAX_CHECKSUMS)
   readonly #digests = new BoundedMap<string, string>(MAX_CHECKSUMS)
+  /** The acknowledged entries that each server discarded, and the epoch in which it did so. */
+  readonly #discards: { readonly node: EndpointId; readonly from: number; readonly count: number; readonly epoch: number }[] = []
   readonly #settings: Settings
 
   constructor(settings: Settings = {}) {
@@ -57,10 +59,18 @@ export class PrimaryLiveInvariants implements InvariantWatch {
     }
     if (event.type === 'discarded') {
       const answered = Number(event.answered)
+      if (answered > 0) this.#discards.push({ node, from: Number(event.from), count: answered, epoch: Number(event.epoch) })
       if (answered > 0)
         this.#noAcknowledgedLoss.markViolated(`${node} discarded ${answered} of its acknowledged writes`, this.#lossOf(node, event))
       else this.#noAcknowledgedLoss.markHeld(`${node} discarded only unacknowledged entries (${event.entries})`)
     }
+  }
+
+  isDiscarded({ node, facts = {} }: WriteAnswer): boolean {
+    const [entry, epoch] = [Number(facts.entry), Number(facts.epoch)]
+    return this.#discards.some(
+      (discard) => node === discard.node && epoch < discard.epoch && entry >= discard.from && entry < discard.from + discard.count,
+    )
   }
 
   #lossOf(node: EndpointId, { writes }: MachineEvent): ViolationDetails {

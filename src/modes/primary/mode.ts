@@ -2,6 +2,7 @@
 
 import { operationsOf } from '../../models/operations.ts'
 import type { MachineMode } from '../../protocol/machine-mode.ts'
+import { SESSION_LOAD } from '../shared/client/session-load.ts'
 import type { ControllerLogicFactory } from '../shared/controller/controller-interfaces.ts'
 import { councilHeartbeats } from '../shared/controller/council-display.ts'
 import { ReplicatedController } from '../shared/controller/replicated-controller.ts'
@@ -58,6 +59,7 @@ export const primary: MachineMode = {
     },
   ],
   createNode: (options) => new PrimaryNode(options),
+  load: SESSION_LOAD,
   createClient: (options) => new PrimaryClient(options),
   createHelper: (options) => {
     const createController: ControllerLogicFactory = (keeper) => new FailoverController(options, keeper)

@@ -5,6 +5,7 @@ import { operationsOf } from '../../models/operations.ts'
 import type { MachineMode } from '../../protocol/machine-mode.ts'
 import type { ElectionTerms, ModeHealth } from '../../protocol/mode.ts'
 import { describeClientMessage } from '../shared/client/message-contents.ts'
+import { SESSION_LOAD } from '../shared/client/session-load.ts'
 import { MESSAGE_LABELS } from '../shared/message-labels.ts'
 import { panelSetting } from '../shared/panel-setting.ts'
 import { bugs } from './bugs.ts'
@@ -82,7 +83,7 @@ export const raft: MachineMode = {
     faultTolerance: (nodes) => nodes - quorumSize(nodes),
   },
   data: { options: fenceOptions, readSource: () => 'lead', recentKeys: recentlyWrittenKeys },
-  load: { mix: Object.fromEntries(lockQueueCommands.map(({ name }) => [name, 0])) },
+  load: { ...SESSION_LOAD, mix: Object.fromEntries(lockQueueCommands.map(({ name }) => [name, 0])) },
   chaos: raftChaos,
   display: {
     banner: {

@@ -2,6 +2,7 @@
 
 import { requestLine } from '../../application/http-requests.ts'
 import { NO_DUPLICATES, NOTHING_LOST, READ, READ_RECOVERS, WORK_COMPLETES, WRITE } from '../../models/id-workload.ts'
+import { MAX_HTTP_CLIENTS } from '../../protocol/load-limits.ts'
 import type { HttpWorkload, Mode, ModeCommandSpec } from '../../protocol/mode.ts'
 
 /** Each server gets requests from two clients at once, so that a connection pool holds more than one connection. */
@@ -27,7 +28,7 @@ export function withHttpWorkload(mode: Mode, http: HttpWorkload, servers: number
     },
     // The rounds send only these requests, so the checks of other operations would have nothing to judge.
     chaos: (settings, nodes) => ({ ...mode.chaos?.(settings, nodes), checks: [], usesHighestRate: false }),
-    load: { hasOwnWorkload: true, clients: Math.max(MIN_CLIENTS, CLIENTS_PER_SERVER * servers) },
+    load: { hasOwnWorkload: true, clients: Math.max(MIN_CLIENTS, CLIENTS_PER_SERVER * servers), maxClients: () => MAX_HTTP_CLIENTS },
     ...(banner !== undefined && {
       display: {
         ...mode.display,

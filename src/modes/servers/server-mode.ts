@@ -2,6 +2,7 @@
 
 import { FATAL_LINE_EVENT } from '../../protocol/fatal-line.ts'
 import { DEFAULT_LEADER_LABELS } from '../../protocol/leader-labels.ts'
+import { MAX_SERVER_CLIENTS } from '../../protocol/load-limits.ts'
 import type { GlossaryEntry, LeaderLabels, Mode, ModeBanner, SettingSpec, Settings } from '../../protocol/mode.ts'
 import type { ChaosProfile } from '../../protocol/mode-chaos.ts'
 import { PASS_ENV_SETTING, uniteNames } from '../../protocol/program-environment.ts'
@@ -123,6 +124,7 @@ function modeOfServers(spec: Omit<ServerModeSpec, 'app'>): Mode {
     operations: SERVER_OPERATIONS,
     checks: ['nothing-lost', 'linearizable'],
     ...own,
+    load: { opensSessions: true, maxClients: () => MAX_SERVER_CLIENTS, ...own.load },
     subjects: [...serverSubjects(labels, columns), ...(own.subjects ?? [])],
     topology: { defaultNodeCount: 3, ...(labels !== null && { leaderLabels: labels }), ...own.topology },
     faults: { ...own.faults, refused: { ...hiddenByTcp, ...REFUSED_FAULTS, ...own.faults?.refused }, transport: 'tcp' },

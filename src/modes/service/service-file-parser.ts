@@ -20,7 +20,7 @@ const MAX_FATAL_PATTERNS = 32
 /** The settings of every service, and the keys of a lab's front matter. */
 const TAKEN_SETTINGS = [
   ...['mode', 'nodes', 'seed', 'sync', 'preset', 'bug', 'bug-on', 'bin', 'keep-data', 'recovery-time', 'out-of-service', 'app'],
-  ...['title', 'tags', 'limit', 'checks', 'language', 'latencies', 'zones', 'zone-delay', PASS_ENV],
+  ...['title', 'tags', 'limit', 'checks', 'language', 'latencies', 'zones', 'zone-delay', 'load-rate', PASS_ENV],
 ]
 
 export interface ServiceNaming {

@@ -1,6 +1,7 @@
 /** Builds the mode of a user's own TCP service from its parsed service file. */
 
 import { fenceOptions, lockQueueCommands } from '../../models/lock-queue-syntax.ts'
+import { MAX_PROGRAM_CLIENTS } from '../../protocol/load-limits.ts'
 import type { Mode, ModeBanner, ModeCommandSpec, ModeSource, SettingSpec, Settings } from '../../protocol/mode.ts'
 import type { ChaosProfile } from '../../protocol/mode-chaos.ts'
 import { PASS_ENV, uniteNames } from '../../protocol/program-environment.ts'
@@ -82,7 +83,7 @@ export function serviceMode(source: ModeSource): Mode {
       finalReads: { nodes: spec.finalReads ?? 'all' },
       whyUncheckable: (check) => whyUncheckable(spec, check),
     },
-    load: { mix: loadMixOf(spec) },
+    load: { mix: loadMixOf(spec), maxClients: () => MAX_PROGRAM_CLIENTS },
     banner: bannerTries(spec),
   })
   const mode = spec.http === undefined ? plain : withHttpWorkload(plain, spec.http, spec.nodes)

@@ -4,11 +4,19 @@
  */
 
 import { PROBE_KEY } from '../../protocol/endpoint-ids.ts'
-import type { Control, EndpointId, InspectQuery, Operation, OperationResult } from '../../protocol/machine.ts'
+import {
+  type Control,
+  type EndpointId,
+  type InspectQuery,
+  OPEN_SESSION,
+  type Operation,
+  type OperationResult,
+} from '../../protocol/machine.ts'
 import type { ClientMachineOptions, Settings } from '../../protocol/mode.ts'
 import type { Random } from '../../protocol/random.ts'
 import { aboutRequest, durationSetting, type ReasonDetails, reasonEvent } from '../../protocol/recorded-reason.ts'
 import { NEVER_REPEATS, type RpcSemantics, readRpcSemantics, rpcSetting } from '../../protocol/rpc-semantics.ts'
+import { type SharedKnowledge, shared } from '../../protocol/shared-knowledge.ts'
 import { reached } from '../../protocol/situations.ts'
 import { MS } from '../../protocol/time.ts'
 import { plural } from '../../util/plural.ts'
@@ -72,7 +80,10 @@ export class ShardClient extends DisklessMachine {
   readonly #clients = new Map<string, EmbeddedClient>()
   readonly #queue: Operation[] = []
   #active: ActiveOperation | null = null
-  #map: ShardMap = EMPTY_SHARD_MAP
+  readonly #knowledge: SharedKnowledge | undefined
+  readonly #cache: { map: ShardMap }
+  /** The groups that have yet to answer an `OPEN_SESSION`. */
+  readonly #opening = new Set<string>()
   #reach: readonly EndpointId[] | null = null
   #incarnation = 1
   #token = ''
@@ -81,8 +92,10 @@ export class ShardClient extends DisklessMachine {
   /** When the next request to the controller is due; Infinity if none is needed. */
   #nextControllerRequestUs = Number.POSITIVE_INFINITY
 
-  constructor({ id, nodes, settings, random, zone }: ClientMachineOptions) {
+  constructor({ id, nodes, settings, random, zone, knowledge }: ClientMachineOptions) {
     super()
+    this.#knowledge = knowledge
+    this.#cache = shared(knowledge, 'map', () => ({ map: EMPTY_SHARD_MAP }))
     this.#id = id
     this.#zone = zone
     const { replicatedRequestUs } = ZoneDistances.ofMachine({ id, settings, zone })
@@ -112,7 +125,7 @@ export class ShardClient extends DisklessMachine {
   }
 
   inspect({ what }: InspectQuery): unknown {
-    return what === 'status' ? { queued: this.#queue.length, busy: this.#active !== null, version: this.#map.version } : null
+    return what === 'status' ? { queued: this.#queue.length, busy: this.#active !== null, version: this.#cache.map.version } : null
   }
 
   protected override start(incarnation: number): void {
@@ -143,6 +156,7 @@ export class ShardClient extends DisklessMachine {
       const active = this.#active
       if (active === null) return
       if (this.nowUs >= active.deadlineUs || (active.isGivenUp && active.lockWait !== null)) this.#onTimeout(active)
+      else if (active.operation.f === OPEN_SESSION) this.#openSessions(active)
       else if (MAP_CHANGE_OPERATIONS.some((name) => name === active.operation.f)) this.#sendMapChange(active)
       else this.#routeToGroup(active)
       if (!this.#runClients() && this.#active === active) return
@@ -174,6 +188,17 @@ export class ShardClient extends DisklessMachine {
       position: null,
     }
     this.#nextControllerRequestUs = this.nowUs
+    if (operation.f !== OPEN_SESSION) return
+    for (const group of this.#groups.keys()) {
+      this.#opening.add(group)
+      this.#clientOf(group).invoke(operation)
+    }
+  }
+
+  /** A directory's rows are fetched key by key, so such a client cannot prepare its map. */
+  #openSessions(active: ActiveOperation): void {
+    if (this.#cache.map.version === 0 && !isDirectoryPlacement(this.#options.placement)) this.#requestMap(active)
+    else if (this.#opening.size === 0) this.#finish({ id: active.operation.id, outcome: 'ok', attempts: 0 })
   }
 
   #groupFor(active: ActiveOperation): string | null {
@@ -181,7 +206,7 @@ export class ShardClient extends DisklessMachine {
     if (via !== undefined) return groupOf(via, this.#options.replicas)
     if (key === PROBE_KEY) return this.#groups.keys().next().value ?? null
     active.position ??= keyPosition(key, this.#options.placement)
-    return shardAt(this.#map, active.position)?.group ?? null
+    return shardAt(this.#cache.map, active.position)?.group ?? null
   }
 
   #routeToGroup(active: ActiveOperation): void {
@@ -196,7 +221,7 @@ export class ShardClient extends DisklessMachine {
     const isMapSuspect = active.group !== null && !isPinned && this.nowUs - active.askedUs >= this.#mapRefreshAfterUs
     if (group === null || isMapSuspect) this.#requestMap(active)
     if (group === null || active.group === group) return
-    if (this.nowUs < active.retryUs && this.#map.version <= active.refusedVersion) return
+    if (this.nowUs < active.retryUs && this.#cache.map.version <= active.refusedVersion) return
     if (active.group !== null && active.rpc === 'maybe') return
     if (active.group !== null) {
       reached(situations.leftUnanswered)
@@ -219,8 +244,9 @@ export class ShardClient extends DisklessMachine {
     const existing = this.#clients.get(group)
     if (existing !== undefined) return existing
     const nodes = serversOf(group, this.#options.replicas)
+    const knowledge = this.#knowledge && shared(this.#knowledge, group, (): SharedKnowledge => new Map())
     const client = new EmbeddedClient(
-      new RaftClient({ id: this.#id, nodes, settings: this.#settings, random: this.#random, zone: this.#zone }),
+      new RaftClient({ id: this.#id, nodes, settings: this.#settings, random: this.#random, zone: this.#zone, knowledge }),
       this.#incarnation,
     )
     if (this.#reach !== null) client.setReachable(this.#reach)
@@ -235,6 +261,8 @@ export class ShardClient extends DisklessMachine {
       const output = client.step(this.nowUs)
       this.output.send.push(...(output?.send ?? []))
       for (const result of output?.results ?? []) {
+        if (this.#active?.operation.id === result.id && this.#active.operation.f === OPEN_SESSION && this.#opening.delete(group))
+          hasProgress = true
         if (this.#active?.group !== group || this.#active.operation.id !== result.id) continue
         this.#onGroupResult(this.#active, result)
         hasProgress = true
@@ -263,7 +291,7 @@ export class ShardClient extends DisklessMachine {
       active.group = null
       active.isIndeterminate ||= result.outcome === 'info'
       active.retryUs = this.nowUs + MIGRATION_RETRY_US
-      active.refusedVersion = this.#map.version
+      active.refusedVersion = this.#cache.map.version
       this.#requestMap(active)
       return
     }
@@ -295,7 +323,7 @@ export class ShardClient extends DisklessMachine {
     else if (isUnknown) this.#finishWithError(operation, 'info', 'timeout', 'no answer in time; it may still happen')
     else if (group !== null) this.#finishWithError(operation, 'fail', 'timeout', 'no answer in time')
     else if (lockWait !== null) this.#finishWithError(operation, 'fail', 'locked', lockWait.why)
-    else if (this.#map.version === 0)
+    else if (this.#cache.map.version === 0)
       this.#finishWithError(operation, 'fail', 'no-map', 'this client cannot get the shard map, because no controller answers')
     else if (isDirectoryPlacement(this.#options.placement) && this.#groupFor(active) === null)
       this.#finishWithError(
@@ -341,7 +369,7 @@ export class ShardClient extends DisklessMachine {
     if (this.nowUs < this.#nextControllerRequestUs && Number.isFinite(this.#nextControllerRequestUs)) return
     const isDirectoryLookup = isDirectoryPlacement(this.#options.placement)
     this.#sendToController(
-      isDirectoryLookup ? { type: 'row-wanted', request: name, key, f } : { type: 'map-wanted', version: this.#map.version },
+      isDirectoryLookup ? { type: 'row-wanted', request: name, key, f } : { type: 'map-wanted', version: this.#cache.map.version },
     )
   }
 
@@ -369,8 +397,8 @@ export class ShardClient extends DisklessMachine {
       return
     }
     if (reply.type === 'shard-map') {
-      if (isDirectoryPlacement(this.#options.placement)) this.#map = mergeDirectoryEntries(this.#map, reply.map)
-      else if (reply.map.version > this.#map.version) this.#map = reply.map
+      if (isDirectoryPlacement(this.#options.placement)) this.#cache.map = mergeDirectoryEntries(this.#cache.map, reply.map)
+      else if (reply.map.version > this.#cache.map.version) this.#cache.map = reply.map
       return
     }
     const active = this.#active

@@ -7,6 +7,7 @@ import { findSettingsConflict as refuseRaft } from '../raft/settings-conflicts.t
 import { situations as raftSituations } from '../raft/situations.ts'
 import { asRaftStatus, raftCounters, raftSubjects } from '../raft/view/cluster-view.ts'
 import { readableRaftMessage } from '../raft/view/shown-state.ts'
+import { SESSION_LOAD } from '../shared/client/session-load.ts'
 import type { ControllerLogicFactory } from '../shared/controller/controller-interfaces.ts'
 import { councilHeartbeats, unwrapCouncil } from '../shared/controller/council-display.ts'
 import { ReplicatedController } from '../shared/controller/replicated-controller.ts'
@@ -65,6 +66,7 @@ export const sharded: MachineMode = {
     const isShardedBug = bugs.some(({ name }) => name === options.bug)
     return new GroupServer({ ...options, members }, isShardedBug ? 'none' : options.bug)
   },
+  load: SESSION_LOAD,
   createClient: (options) => new TransactionClient(options),
   createHelper: (options) => {
     if (options.id === SINGLE_COORDINATOR) return new SingleCoordinator(options)

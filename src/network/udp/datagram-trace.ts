@@ -3,7 +3,7 @@
  * threads.
  */
 import type { EndpointId } from '../../protocol/machine.ts'
-import { headLength, MAX_DATAGRAM_BYTES } from '../../runtime/node/wire/envelope.ts'
+import { headLength, idOnEndpoint, MAX_DATAGRAM_BYTES } from '../../runtime/node/wire/envelope.ts'
 import type { DropReason, TimeSpan, TraceRecord } from '../types.ts'
 
 export const TRACE_RECORDS = 16_384
@@ -119,13 +119,14 @@ export function spanOfTrace({ numbers }: PackedTrace): TimeSpan & { readonly fir
 export function unpackTrace({ names, numbers, heads, lost }: PackedTrace): { records: TraceRecord[]; lost: number } {
   const read = (record: number, field: number): number => numbers[record * FIELDS + field] ?? 0
   const records = Array.from({ length: numbers.length / FIELDS }, (_, i): TraceRecord => {
+    const head = heads.subarray(read(i, FIELD.headAt), read(i, FIELD.headAt) + read(i, FIELD.headBytes))
     const record: { -readonly [Field in keyof TraceRecord]: TraceRecord[Field] } = {
       time: read(i, FIELD.time),
-      from: names[read(i, FIELD.from)] ?? '?',
-      to: names[read(i, FIELD.to)] ?? '?',
+      from: idOnEndpoint(head, 'from', names[read(i, FIELD.from)] ?? '?'),
+      to: idOnEndpoint(head, 'to', names[read(i, FIELD.to)] ?? '?'),
       bytes: read(i, FIELD.bytes),
       fate: FATES[read(i, FIELD.fate)] ?? '?',
-      head: heads.subarray(read(i, FIELD.headAt), read(i, FIELD.headAt) + read(i, FIELD.headBytes)),
+      head,
     }
     // Assign the field instead of using an object spread, for speed: a lab under load produces tens of thousands of records a second.
     if (!Number.isNaN(read(i, FIELD.left))) record.left = read(i, FIELD.left)

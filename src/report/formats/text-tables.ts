@@ -26,18 +26,38 @@ function fittedLines(table: Table): readonly string[] {
   const groups = groupRows(table)
   if (plain.every(({ length }) => length <= WIDTH) && (labels.groups === 0 || groups.size === rows.length)) return plain
 
+  const widths = head.map((_, column) => Math.max(...[...stackedHead(head), ...rows].map((row) => row[column]?.length ?? 0)))
+  return splitColumns(widths, labels.all).flatMap((columns, at) => [...(at === 0 ? [] : ['']), ...groupedLines(table, labels, columns)])
+}
+
+/** Divides the columns from `first` on into the fewest parts that each fit a line. A part is its first column and the one after its last. */
+function splitColumns(widths: readonly number[], first: number): readonly (readonly [number, number])[] {
+  const starts = [first]
+  let used = 0
+  for (let column = first; column < widths.length; column++) {
+    const width = GAP.length + (widths[column] ?? 0)
+    used += width
+    if (used <= WIDTH) continue
+    starts.push(column)
+    used = width
+  }
+  return starts.map((start, at) => [start, starts[at + 1] ?? widths.length])
+}
+
+function groupedLines(table: Table, labels: NonNullable<Table['labels']>, columns: readonly [number, number]): readonly string[] {
+  const { head, rows } = table
   const indent = labels.groups === 0 ? '' : INDENT
-  const headLines = stackedHead(head).map((line) => line.slice(labels.all))
-  const aligned = alignColumns([...headLines, ...rows.map((row) => row.slice(labels.all))], () => true)
+  const headLines = stackedHead(head).map((line) => line.slice(...columns))
+  const aligned = alignColumns([...headLines, ...rows.map((row) => row.slice(...columns))], () => true)
   const figuresWidth = Math.max(...aligned.map(({ length }) => length))
   const label = (row: readonly string[]): string => indent + row.slice(labels.groups, labels.all).join(' ')
-  const labelWidth = Math.min(Math.max(...rows.map((row) => label(row).length)), WIDTH - figuresWidth - GAP.length)
+  const labelWidth = Math.min(Math.max(...rows.map((row) => label(row).length)), Math.max(0, WIDTH - figuresWidth - GAP.length))
   const beside = (words: string, figures = ''): readonly string[] =>
     words.length > labelWidth ? [words, ...beside('', figures)] : [`${words.padEnd(labelWidth)}${GAP}${figures}`.trimEnd()]
   const figuresByRow = new Map(rows.map((row, at) => [row, aligned[headLines.length + at]]))
   return [
     ...aligned.slice(0, headLines.length).flatMap((line) => beside('', line)),
-    ...[...groups].flatMap(([heading, own]) => [
+    ...[...groupRows(table)].flatMap(([heading, own]) => [
       ...(heading === '' ? [] : wrapIndented(heading, WIDTH)),
       ...own.flatMap((row) => beside(label(row), figuresByRow.get(row))),
     ]),

@@ -14,6 +14,7 @@ import type { CheckResult, SuiteResult, UserOutage } from '../result.ts'
 import type { SharedView } from '../sharing/shared-view.ts'
 import type { ApplicationLog } from './application-logs.ts'
 import type { PartitionPeriod } from './partition-periods.ts'
+import type { StoredFigures } from './stored-figures.ts'
 import type { Explanation } from './trace-model.ts'
 import type { ViewSnapshot } from './view-snapshots.ts'
 
@@ -133,14 +134,15 @@ export interface ReportedCheck extends Omit<CheckResult, 'witness'> {
 }
 
 /** A suite result as saved in a run folder's `result.json`, with its status and program version. */
-export type SavedResult = SuiteResult & {
-  /** Whether the run was a lab file or an interactive session. A session has verdicts, but no overall pass or fail. */
-  readonly kind?: 'lab' | 'session'
-  readonly status: string
-  readonly version?: string
-  readonly node?: string
-  readonly platform?: string
-}
+export type SavedResult = SuiteResult &
+  StoredFigures & {
+    /** Whether the run was a lab file or an interactive session. A session has verdicts, but no overall pass or fail. */
+    readonly kind?: 'lab' | 'session'
+    readonly status: string
+    readonly version?: string
+    readonly node?: string
+    readonly platform?: string
+  }
 
 export interface TimeWindow {
   readonly fromNs: number

@@ -7,20 +7,20 @@ import type { AnswerFailure } from '../../util/answer-failure.ts'
 import { minSamplesFor } from '../../util/percentile.ts'
 import { closingVerdicts } from '../closing-verdicts.ts'
 import { DEFAULT_TABLE_LATENCIES, type Latency, type PeriodFigures } from '../figures.ts'
-import type { CaseResult, CommandResult, NamedVerdict, RequestSummary, Stall, SuiteResult } from '../result.ts'
+import type { CaseResult, CommandResult, NamedVerdict, Stall, SuiteResult } from '../result.ts'
+import type { StoredFigures } from './stored-figures.ts'
 
-export function migrateSuite<Suite extends SuiteResult>(suite: Suite): Suite {
-  const { cases, stalls, requests, shortfall } = suite
+export function migrateSuite<Suite extends SuiteResult & StoredFigures>(suite: Suite): Suite {
+  const { cases, stalls } = suite
   return {
     ...withFigures(withHistoryVerdicts(suite)),
     cases: cases.map(migrateCase),
     stalls: stalls.map(withLabTime),
-    ...(requests !== undefined && { requests: migrateRequests(requests, shortfall) }),
   }
 }
 
 /** The releases that did not measure availability did not judge the whole history either. Their final checks stood for that. */
-function withHistoryVerdicts<Suite extends SuiteResult>(suite: Suite): Suite {
+function withHistoryVerdicts<Suite extends SuiteResult & StoredFigures>(suite: Suite): Suite {
   const { requests, checks } = suite
   if (requests === undefined || requests.measuredMs !== undefined) return suite
   const final = checks.map(({ name, verdict }) => ({ name, verdict }))
@@ -28,7 +28,7 @@ function withHistoryVerdicts<Suite extends SuiteResult>(suite: Suite): Suite {
 }
 
 /** The table had no periods. It counted the requests that were sent, timed reads and writes together, and counted no stale or lost data. */
-function withFigures<Suite extends SuiteResult>(suite: Suite): Suite {
+function withFigures<Suite extends SuiteResult & StoredFigures>(suite: Suite): Suite {
   const { requests, figures, cases } = suite
   if (requests === undefined || figures !== undefined) return suite
   const { total, served, p50Ms, p99Ms } = requests
@@ -46,7 +46,7 @@ function withFigures<Suite extends SuiteResult>(suite: Suite): Suite {
     lostWrites: { count: null, atLeast: 0 },
     zones: [],
   }
-  return { ...suite, figures: { whole, periods: [], latencies: DEFAULT_TABLE_LATENCIES, hasTooFewClients: false } }
+  return { ...suite, figures: { whole, periods: [], latencies: DEFAULT_TABLE_LATENCIES } }
 }
 
 function migrateCase(block: CaseResult): CaseResult {
@@ -80,12 +80,4 @@ function withVerdicts(command: CommandResult, checks: readonly string[]): Comman
 /** Lab time did not wait for a busy machine, so a stall took as much of it as of the host's time. */
 function withLabTime(stall: Stall): Stall {
   return { ...stall, labMs: stall.labMs ?? stall.ms }
-}
-
-/** Availability was not measured, and the latency from the due time was only in the shortfall. */
-function migrateRequests(requests: RequestSummary, shortfall: SuiteResult['shortfall']): RequestSummary {
-  const measured = { ...requests, measuredMs: requests.measuredMs ?? 0, unservedMs: requests.unservedMs ?? 0 }
-  if (shortfall === undefined || requests.dueP99Ms !== undefined) return measured
-  const { dueP99Ms, isDueP99LowerBound } = shortfall
-  return { ...measured, dueP99Ms, ...(isDueP99LowerBound && { isDueP99LowerBound }) }
 }

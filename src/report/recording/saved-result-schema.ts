@@ -8,7 +8,7 @@ import { asJsonObject } from '../../util/io/json-lines.ts'
 import { LATENCIES } from '../../util/percentile.ts'
 import { boolean, fields, isObject, list, nullable, number, oneOf, optional, recordOf, text } from '../../util/schema.ts'
 import type { ActionCount, ChaosCoverage, ClusterExercise, Exercised, StruckFault } from '../exercised.ts'
-import type { AnomalyCount, Figures, Latency, PeriodFigures, RunFigures } from '../figures.ts'
+import type { AnomalyCount, Figures, Latency, PeriodFigures, RunFigures, Service, Throughput } from '../figures.ts'
 import type { OmittedRounds } from '../omitted-rounds.ts'
 import type {
   Allowance,
@@ -24,7 +24,6 @@ import type {
   HostLoss,
   Incident,
   NamedVerdict,
-  RequestSummary,
   RunResult,
   SearchCoverage,
   Stall,
@@ -37,16 +36,19 @@ import type { ShortLabCoverage } from '../short-lab-coverage.ts'
 import type { Caveat, LabWarning } from '../warning.ts'
 import type { SavedResult } from './model.ts'
 import { parseHistoryEvent } from './operation-pairing.ts'
+import type { StoredRequests } from './stored-figures.ts'
 
 const verdict = oneOf('valid', 'invalid', 'unknown')
 const namedVerdict = fields<NamedVerdict>({ name: text, verdict, notRuledOut: optional(text) })
 const stall = fields<Stall>({ time: number, ms: number, where: text, stopped: optional(boolean), labMs: optional(number) })
-const latencies = recordOf(fields<Latency>({ ms: number, isLowerBound: optional(boolean) }))
+const latencies = recordOf(fields<Latency>({ ms: number, leastMs: optional(number), isLowerBound: optional(boolean) }))
 const anomalyCount = optional(fields<AnomalyCount>({ count: nullable(number), atLeast: number }))
+const serviceFields = { due: nullable(number), sent: number, served: number, undecided: optional(number) }
 const figureFields = {
-  due: nullable(number),
-  sent: number,
-  served: number,
+  ...serviceFields,
+  reads: optional(fields<Service>(serviceFields)),
+  writes: optional(fields<Service>(serviceFields)),
+  throughput: optional(fields<Throughput>({ answers: number, unsent: number, seconds: number })),
   latency: fields<Figures['latency']>({ read: latencies, write: latencies, all: latencies }),
   staleReads: anomalyCount,
   lostWrites: anomalyCount,
@@ -194,15 +196,12 @@ export const isSavedResult = fields<SavedResult>({
   operations: fields<SavedResult['operations']>({ ok: number, fail: number, info: number, conflicts: optional(number) }),
   clientErrors: optional(list(fields<ClientError>({ text, count: number }))),
   requests: optional(
-    fields<RequestSummary>({
+    fields<StoredRequests>({
       total: number,
       served: number,
       p50Ms: nullable(number),
       p99Ms: nullable(number),
       measuredMs: optional(number),
-      unservedMs: optional(number),
-      dueP99Ms: optional(nullable(number)),
-      isDueP99LowerBound: optional(boolean),
     }),
   ),
   figures: optional(
@@ -210,7 +209,7 @@ export const isSavedResult = fields<SavedResult>({
       whole: periodFigures,
       periods: list(periodFigures),
       latencies: list(oneOf(...LATENCIES)),
-      hasTooFewClients: boolean,
+      deadlinesMs: optional(list(number)),
     }),
   ),
   shortfall: optional(

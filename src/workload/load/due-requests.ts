@@ -1,7 +1,20 @@
 /** Counts the requests that a rate has made due for one group of clients, and gives up those that are too late. */
-import { addUnsent, MAX_OVERDUE_NS, PUNCTUAL_NS, type UnsentRequests } from './backlog.ts'
 
 const NS_PER_SECOND = 1_000_000_000
+/** A request that is sent within this time counts as punctual. The load's own timer causes less. */
+export const PUNCTUAL_NS = 10e6
+/** A load gives up the requests that are overdue by more than this. */
+export const MAX_OVERDUE_NS = 1e9
+
+/** Requests that were due at even intervals in a span of time, and were not sent. */
+export interface UnsentRequests {
+  readonly fromNs: number
+  readonly toNs: number
+  /** The number of requests: the span times the rate, and so possibly a fraction. */
+  readonly count: number
+  /** The zone whose clients should have sent them. Undefined without zones. */
+  readonly zone?: string | undefined
+}
 
 export class DueRequests {
   readonly #zone: string | undefined
@@ -31,7 +44,7 @@ export class DueRequests {
    */
   setRate(nowNs: number, rate: number): void {
     const owed = this.#rate === 0 ? 0 : Math.min(1, this.#dueBy(nowNs) - this.#issued)
-    this.skipBacklog(nowNs, owed)
+    this.skipOverdue(nowNs, owed)
     this.start(nowNs, rate, owed)
   }
 
@@ -57,7 +70,7 @@ export class DueRequests {
   }
 
   /** Gives up the overdue requests, except the last `kept`. */
-  skipBacklog(nowNs: number, kept: number): void {
+  skipOverdue(nowNs: number, kept: number): void {
     const overdue = this.#dueBy(nowNs - PUNCTUAL_NS) - this.#issued
     if (this.#rate > 0) this.#skipTo(this.#issued + Math.floor(overdue - Math.max(0, kept)))
   }
@@ -79,8 +92,12 @@ export class DueRequests {
   #skipTo(issued: number): void {
     if (issued <= this.#issued) return
     const skipped = this.#requestsUpTo(issued)
-    if (skipped !== null) addUnsent(this.#unsent, skipped)
     this.#issued = issued
+    if (skipped === null) return
+    const last = this.#unsent.at(-1)
+    if (last?.toNs === skipped.fromNs)
+      this.#unsent[this.#unsent.length - 1] = { ...last, toNs: skipped.toNs, count: last.count + skipped.count }
+    else this.#unsent.push(skipped)
   }
 
   /** Returns the requests that would have to be sent for `#issued` to reach this number. */

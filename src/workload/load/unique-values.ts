@@ -3,7 +3,7 @@ import type { EndpointId } from '../../protocol/machine.ts'
 
 const UNIQUE_VALUE = /\bl\d+\.\d+\.\d+/g
 
-/** `epoch` is the number of the load within the run, and `count` that of the value within the client's load. */
+/** `epoch` is the number of the load within the run, and `count` that of the value within the load of the client's endpoint. */
 export function uniqueValue(client: EndpointId, epoch: number, count: number): string {
   return `${client}.${epoch}.${count}`
 }

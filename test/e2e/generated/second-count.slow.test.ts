@@ -5,7 +5,7 @@ import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { repetitions } from '../../depth.ts'
 import { freshFolder, runBuilt } from '../built-cli-runner.ts'
-import { anomaliesIn, operationsIn } from './second-count.ts'
+import { anomaliesIn, operationsIn, requestsIn } from './second-count.ts'
 
 const CONFIGURATIONS = [
   'dynamo quorum=sloppy r=1 w=1',
@@ -23,11 +23,12 @@ const plans = fc.record({
   rate: fc.integer({ min: 30, max: 60 }),
   keys: fc.integer({ min: 3, max: 25 }),
   fault: fc.constantFrom(...FAULTS),
+  options: fc.constantFrom('', 'retries=1'),
 })
 
-function labText({ seed, rate, keys, fault }) {
+function labText({ seed, rate, keys, fault, options }) {
   const steps = [
-    `load start clients=3 keys=${keys} rate=${rate}/s mix=put:50,get:50 timeout=1500ms`,
+    `load start ${options} keys=${keys} once=on rate=${rate}/s mix=put:50,get:50 timeout=1500ms`,
     ...['period calm', `wait ${PERIOD_SECONDS.calm}s`, 'period stop', ...fault],
     ...['period fault', `wait ${PERIOD_SECONDS.fault}s`, 'period stop', 'load stop', 'recover'],
   ]
@@ -47,34 +48,38 @@ async function recount(plan) {
     const about = `${configuration} in\n${labText(plan)}`
     const operations = operationsIn(linesOf(join(dir, folder, 'history.jsonl')))
     const { stale, lost } = anomaliesIn(operations)
-    const sent = operations.filter(({ isFinal }) => !isFinal)
+    const sent = requestsIn(operations)
+    const isServed = ({ outcome, from, to }) => outcome === 'ok' && to - from <= 1e9
     expect(whole, about).toMatchObject({
       sent: sent.length,
-      served: sent.filter(({ outcome }) => outcome === 'ok').length,
+      due: sent.length,
+      served: sent.filter(isServed).length,
       staleReads: { count: stale.length },
-      lostWrites: { count: lost.length },
     })
+    // The primary also reports the discarded writes that a later one has replaced, which no read can show.
+    if (configuration.startsWith('primary')) expect(whole.lostWrites.atLeast, about).toBeGreaterThanOrEqual(lost.length)
+    else expect(whole.lostWrites.count, about).toBe(lost.length)
     // The rate alone decides what is due. One request at each end of a period may fall on its other side.
     for (const { name, due } of periods) expect(Math.abs(due - plan.rate * PERIOD_SECONDS[name]), about).toBeLessThanOrEqual(2)
-    // The load keeps its rate before the fault, so its first requests are those of the calm period.
+    // The load's first requests are those of the calm period.
     const [calm] = periods
-    const ofCalm = new Set(sent.slice(0, calm.due))
+    const ofCalm = sent.slice(0, calm.due)
     expect(calm, about).toMatchObject({
-      served: [...ofCalm].filter(({ outcome }) => outcome === 'ok').length,
-      staleReads: { count: stale.filter((read) => ofCalm.has(read)).length },
-      lostWrites: { count: lost.filter((write) => ofCalm.has(write)).length },
+      served: ofCalm.filter(isServed).length,
+      staleReads: { count: stale.filter(({ from }) => from <= ofCalm.at(-1).from).length },
     })
-    return { configuration, stale: stale.length, lost: lost.length, unsent: whole.due - whole.sent }
+    return { configuration, stale: stale.length, lost: lost.length, unserved: whole.due - whole.served }
   })
 }
 
 test('a second count agrees with the figures, and sees stale and lost data', { timeout: 3_600_000 }, async () => {
   const generated = await fc.sample(plans, { numRuns: repetitions(0, 30) })
   const counts = []
-  for (const plan of [{ seed: 1, rate: 50, keys: 20, fault: FAULTS.at(-1) }, ...generated]) counts.push(...(await recount(plan)))
+  for (const plan of [{ seed: 1, rate: 50, keys: 20, fault: FAULTS.at(-1), options: 'retries=1' }, ...generated])
+    counts.push(...(await recount(plan)))
   const sum = (mode, name) => counts.reduce((total, own) => total + (own.configuration.startsWith(mode) ? own[name] : 0), 0)
   for (const mode of ['dynamo', 'primary'])
     for (const name of ['stale', 'lost']) expect(sum(mode, name), `${mode} ${name}`).toBeGreaterThan(0)
   expect([sum('raft', 'stale'), sum('raft', 'lost')]).toEqual([0, 0])
-  expect(sum('', 'unsent')).toBeGreaterThan(0)
+  expect(sum('', 'unserved')).toBeGreaterThan(0)
 })

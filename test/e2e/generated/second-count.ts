@@ -11,8 +11,8 @@ export function operationsIn(lines) {
   const open = new Map()
   for (const event of lines) {
     if (event.type === 'invoke') {
-      const { f, key, value, client, time } = event
-      const operation = { f, key, value, client, from: time, to: Infinity, outcome: 'info', isFinal: FINAL_READER.test(client) }
+      const { f, key, value, client, time, retry } = event
+      const operation = { f, key, value, client, retry, from: time, to: Infinity, outcome: 'info', isFinal: FINAL_READER.test(client) }
       operations.push(operation)
       open.set(event.process, operation)
     } else if (open.has(event.process)) {
@@ -21,6 +21,20 @@ export function operationsIn(lines) {
     }
   }
   return operations
+}
+
+/** Joins each operation with its retries. The request lasts from the first one's beginning to the last one's end. */
+export function requestsIn(operations) {
+  const requests = []
+  for (const { client, retry, from, to, outcome } of operations.filter(({ isFinal }) => !isFinal)) {
+    if (retry)
+      Object.assign(
+        requests.findLast((request) => request.client === client),
+        { to, outcome },
+      )
+    else requests.push({ client, from, to, outcome })
+  }
+  return requests
 }
 
 export function anomaliesIn(operations) {

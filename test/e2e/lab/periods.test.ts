@@ -33,15 +33,14 @@ lab(
 )
 
 lab(
-  'a stalled client is not served, and its wait shows',
+  'an answer after the deadline is no service, and counts in the period in which it came',
   ONE,
-  'load start clients=1 rate=50/s timeout=20s; period calm; wait 1s; period stop; wait 100ms; sleep n1; period frozen; wait 3s; ' +
-    'period stop; wake n1; wait 2s; expect served(calm) = 100%; expect served(frozen) < 40%; expect read-latency(p50, frozen) > 1000s',
-  ({ periods: [calm, frozen], hasTooFewClients }) => {
+  'load start rate=50/s timeout=20s; period calm; wait 1s; period stop; wait 100ms; sleep n1; period frozen; wait 3s; ' +
+    'period stop; wake n1; wait 2s; expect served(calm) = 100%; expect served(frozen) < 40%; expect read-latency(p50, frozen) > 1s; expect throughput(frozen) = 0',
+  ({ periods: [calm, frozen] }) => {
     // A request that is due at the very end of a period may be sent in the next.
     expect(calm.due).toBeOneOf([49, 50])
-    expect([frozen.due, hasTooFewClients]).toEqual([150, false])
-    expect(frozen.latency.write.p50.isLowerBound).toBe(true)
+    expect(frozen).toMatchObject({ due: 150, sent: 150, undecided: 0 })
   },
 )
 
@@ -57,14 +56,44 @@ lab(
   'the default load keeps its rate across continents',
   'mode: raft; nodes: 3; zones: continents',
   'period calm; load start; wait 2s; period stop; expect served(calm) = 100%; expect due-ops(calm, zone=asia) > 130',
-  ({ hasTooFewClients }) => expect(hasTooFewClients).toBe(false),
 )
 
 lab(
-  'a far zone with too few clients falls behind alone, and is marked',
+  'a far zone with too few clients falls behind alone',
   'mode: raft; nodes: 1; zones: {near: [n1], far: []}; zone-delay: 50ms',
-  'period calm; load start clients=2 rate=40/s; wait 4s; load stop; expect served(zone=near) = 100%; expect served(zone=far) < 60%',
-  ({ hasTooFewClients, whole }) => expect([hasTooFewClients, whole.zones.map(({ zone }) => zone)]).toEqual([true, ['near', 'far']]),
+  'period calm; load start clients=2 rate=40/s; wait 4s; load stop; expect served(zone=near) = 100%; expect served(zone=far) < 60%; =unknown *',
+  ({ whole }) => expect(whole.zones.map(({ undecided }) => undecided > 0)).toEqual([false, true]),
+)
+
+lab(
+  'a zone that can read but not write is served the share of its reads, and a lab that only measures has been judged',
+  'mode: dynamo; nodes: 3; checks: none; quorum: strict; r: 1; w: 3',
+  'kill n3; period a; load start rate=100/s mix=put:30,get:70 timeout=1s; wait 3s; period stop; load stop',
+  ({ periods: [{ served, due, reads, writes }] }) => {
+    expect(served / due).toBeCloseTo(0.7, 1)
+    expect([reads.served / reads.due, writes.served]).toEqual([1, 0])
+  },
+)
+
+const LOSS = 'period a; wait 300ms; cut n1 | n2; wait 500ms; kill primary; heal; wait 2s; period stop; load stop; recover'
+
+lab(
+  'keys that are written once show a loss, and the writes that the mode has discarded are counted',
+  'mode: primary; nodes: 2; preset: async',
+  `load start rate=100/s mix=put:100; ${LOSS}; expect not nothing-lost; expect not invariants; expect lost-writes(a) >= 45`,
+)
+
+lab(
+  'a lab that claims lost writes expects the final checks to find them',
+  'mode: primary; nodes: 2; preset: async',
+  `load start rate=50/s mix=put:100; ${LOSS}; expect not invariants; expect lost-writes > 0`,
+)
+
+lab(
+  'only writes that stay can show that none was lost',
+  ONE,
+  'period few; load start keys=3; wait 500ms; load stop; period once; load start keys=3 once=on size=1kb; wait 500ms; load stop; ' +
+    'expect lost-writes(few) = 0; =unknown *; expect lost-writes(once) = 0',
 )
 
 lab('without final reads, lost writes are unknown', `${ONE}; checks: none`, 'period a; put a 1; get a; =1', ({ whole }) =>

@@ -13,6 +13,7 @@ function runWith({ stalls, requests = [], isDilated = false, hadElection = false
     { process, type: 'invoke', f: 'get', key: 'a', value: null, client: `c${process}`, time: fromMs * 1e6 },
     { process, type: 'ok', f: 'get', key: 'a', value: '1', client: `c${process}`, time: toMs * 1e6 },
   ])
+  const columns = columnsOf(events.toSorted((a, b) => a.time - b.time))
   const all = stalls.map(([fromMs, toMs]) => ({ time: toMs * 1e6, ms: toMs - fromMs, labMs: toMs - fromMs }))
   return {
     mode: { settings: [], health: { failureTimeoutMs: () => 300, timeouts: () => [{ setting: 'election', ms: 600 }] } },
@@ -21,7 +22,7 @@ function runWith({ stalls, requests = [], isDilated = false, hadElection = false
     cluster: { ids: [] },
     dilation: isDilated ? {} : null,
     load: {},
-    history: { events: () => columnsOf(events.toSorted((a, b) => a.time - b.time)) },
+    history: { events: () => columns, writtenEvents: () => columns },
     stalls: {
       since: (ns) => all.filter(({ time }) => time >= ns),
       hadElectionIn: () => hadElection,

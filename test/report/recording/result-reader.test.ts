@@ -46,7 +46,8 @@ test.each([
       { name: 'linearizable', verdict: 'unknown' },
       { name: 'nothing-lost', verdict: 'valid' },
     ],
-    requests: { measuredMs: 0, unservedMs: 0, dueP99Ms: 1124, isDueP99LowerBound: true },
+    figures: { whole: { sent: 10, served: 9 } },
+    shortfall: old.shortfall,
   })
 })
 

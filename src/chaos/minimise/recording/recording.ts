@@ -9,6 +9,7 @@ import { optionsFromSettings } from '../../../lab/run/options-from-settings.ts'
 import { MASKED_SETTINGS_FILE, readMaskedSettings } from '../../../lab/run/recording/masked-settings.ts'
 import { printCommand } from '../../../language/command-parts.ts'
 import { loadMode } from '../../../modes/load-mode.ts'
+import { endpointOf } from '../../../protocol/endpoint-ids.ts'
 import { leaderLabelsOf } from '../../../protocol/leader-labels.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { Mode, Settings } from '../../../protocol/mode.ts'
@@ -124,7 +125,7 @@ export async function readLines<Line>(file: string, isNeeded: (line: Line) => bo
 
 /** `load start zone=` may put a client into another zone than its id says, and a later load may move it. */
 function zoneOfSender({ command, invokedNs }: RecordedRequest, placements: readonly (LabEvent & EventOf<'zones'>)[]): string | undefined {
-  const sender = command.options.as
+  const sender = endpointOf(command.options.as ?? '')
   const placement = placements.findLast(({ time }) => time <= invokedNs)
   return placement?.zones.find(({ members }) => members.some((id) => id === sender))?.name
 }

@@ -9,7 +9,7 @@ import { deferred } from '../../../util/deferred.ts'
 import { messageOf } from '../../../util/error-message.ts'
 import { bundlePath } from '../../../util/io/bundle-paths.ts'
 import type { RunClock } from '../../../util/io/run-clock.ts'
-import type { LoadGenerator, LoadOptions, LoadPlan, LoadReport } from '../../../workload/types.ts'
+import type { LoadChange, LoadGenerator, LoadOptions, LoadPlan, LoadReport } from '../../../workload/types.ts'
 import type { AwaitedProcess } from '../../driver.ts'
 import type { ClientEndpointOptions } from '../client-endpoint.ts'
 import type { FromLoadWorker, LoadWorkerData, ToLoadWorker } from './worker-messages.ts'
@@ -56,8 +56,8 @@ export class LoadThread implements LoadGenerator {
     this.#post({ type: 'set', name, value })
   }
 
-  setRate(rate: number): void {
-    this.#post({ type: 'rate', rate })
+  change(change: LoadChange): void {
+    this.#post({ type: 'change', change })
   }
 
   /** Queries the running clients. There are none once the load has ended. */
@@ -108,7 +108,7 @@ export class LoadThread implements LoadGenerator {
   async #connect(id: EndpointId, port: number): Promise<void> {
     try {
       const onAddresses = (addresses: Addresses): void => this.#post({ type: 'addresses', id, addresses })
-      this.#post({ type: 'connected', id, addresses: await this.#options.connect(id, port, onAddresses) })
+      onAddresses(await this.#options.connect(id, port, onAddresses))
     } catch (error) {
       this.#post({ type: 'refused', id, why: messageOf(error) })
     }

@@ -7,7 +7,7 @@ import type { ModeHandle } from '../../../protocol/mode-handle.ts'
 import type { Addresses } from '../../../runtime/process/udp/udp-event-loop.ts'
 import type { SharedClock } from '../../../util/io/run-clock.ts'
 import type { SlowHandler } from '../../../util/io/user-code-timer.ts'
-import type { LoadPlan, LoadReport } from '../../../workload/types.ts'
+import type { LoadChange, LoadPlan, LoadReport } from '../../../workload/types.ts'
 
 export interface LoadWorkerData {
   readonly plan: LoadPlan
@@ -21,13 +21,12 @@ export interface LoadWorkerData {
 }
 
 export type ToLoadWorker =
-  | { readonly type: 'connected'; readonly id: EndpointId; readonly addresses: Addresses }
-  /** New addresses for a client, sent when an endpoint joins or leaves after that client connected. */
+  /** The addresses for an endpoint: in answer to `connect`, and whenever another endpoint joins or leaves. */
   | { readonly type: 'addresses'; readonly id: EndpointId; readonly addresses: Addresses }
   | { readonly type: 'refused'; readonly id: EndpointId; readonly why: string }
   | { readonly type: 'reach'; readonly id: EndpointId; readonly nodes: readonly EndpointId[] | null }
   | { readonly type: 'set'; readonly name: string; readonly value: string }
-  | { readonly type: 'rate'; readonly rate: number }
+  | { readonly type: 'change'; readonly change: LoadChange }
   | { readonly type: 'inspect'; readonly query: InspectQuery }
   | { readonly type: 'stop' }
 

@@ -6,11 +6,13 @@
 import { parentPort, workerData } from 'node:worker_threads'
 import { loadMode, requireMachineMode } from '../../../modes/load-mode.ts'
 import { assert } from '../../../protocol/assert.ts'
+import { endpointOf } from '../../../protocol/endpoint-ids.ts'
 import { CLIENT_END_EVENT, type EndpointId, type MachineEvent, STATE_QUERY } from '../../../protocol/machine.ts'
 import type { MachineMode } from '../../../protocol/machine-mode.ts'
 import { isOwnOperation } from '../../../protocol/mode-commands.ts'
 import { seededRandom } from '../../../protocol/random.ts'
 import { isReasonEvent } from '../../../protocol/recorded-reason.ts'
+import type { SharedKnowledge } from '../../../protocol/shared-knowledge.ts'
 import { specialiseMode } from '../../../protocol/specialise-mode.ts'
 import type { Addresses } from '../../../runtime/process/udp/udp-event-loop.ts'
 import { Ed25519Signatures } from '../../../util/io/ed25519-signatures.ts'
@@ -34,20 +36,28 @@ const signatures = new Ed25519Signatures(plan.seed)
 let mode: MachineMode
 let socket: Awaited<ReturnType<typeof openSharedSocket>>
 type AddressListener = (addresses: Addresses) => void
-const connecting = new Map<EndpointId, { resolve: AddressListener; reject(error: Error): void; onAddresses: AddressListener }>()
+
+/** An endpoint of the load in the lab's network, and what its clients have in common. */
+interface LoadEndpoint {
+  readonly connected: PromiseWithResolvers<void>
+  readonly listeners: AddressListener[]
+  readonly knowledge: SharedKnowledge
+  addresses: Addresses
+}
+
+const endpoints = new Map<EndpointId, LoadEndpoint>(
+  plan.clients.map((id) => [id, { connected: Promise.withResolvers(), listeners: [], knowledge: new Map(), addresses: {} }]),
+)
 const clients = new Map<EndpointId, ClientEndpoint>()
 let load: RunningLoad | null = null
 
 function onMessage(message: ToLoadWorker): void {
   switch (message.type) {
-    case 'connected':
-      connecting.get(message.id)?.resolve(message.addresses)
-      break
     case 'addresses':
-      connecting.get(message.id)?.onAddresses(message.addresses)
+      setAddresses(endpointOfClient(message.id), message.addresses)
       break
     case 'refused':
-      connecting.get(message.id)?.reject(new Error(message.why))
+      endpointOfClient(message.id).connected.reject(new Error(message.why))
       break
     case 'reach':
       load?.setReachable(message.id, message.nodes)
@@ -55,8 +65,8 @@ function onMessage(message: ToLoadWorker): void {
     case 'set':
       load?.set(message.name, message.value)
       break
-    case 'rate':
-      load?.setRate(message.rate)
+    case 'change':
+      load?.change(message.change)
       break
     case 'inspect':
       post({ type: 'inspected', answers: [...clients].map(([id, client]) => ({ id, answer: client.inspect(message.query) })) })
@@ -110,22 +120,38 @@ function reportLastStates(): void {
   clients.clear()
 }
 
+function endpointOfClient(id: EndpointId): LoadEndpoint {
+  const endpoint = endpoints.get(endpointOf(id))
+  assert(endpoint !== undefined, 'a client of the load is on one of its endpoints')
+  return endpoint
+}
+
+function setAddresses(endpoint: LoadEndpoint, addresses: Addresses): void {
+  endpoint.addresses = addresses
+  endpoint.connected.resolve()
+  for (const listener of endpoint.listeners) listener(addresses)
+}
+
 async function connect(options: ConnectionOptions): Promise<ClientConnection> {
   const { id } = options
+  const endpoint = endpointOfClient(id)
+  const isFirst = id === endpointOf(id)
   const random = seededRandom(`${plan.seed}/${id}/${epoch}`)
-  const endpoint = await ClientEndpoint.open({
+  const knowledge = isFirst && plan.maxClients === undefined ? undefined : endpoint.knowledge
+  const client = await ClientEndpoint.open({
     ...options,
     runId,
     socket,
     clock,
     onEvent: (event) => postEvent(id, event),
-    machine: mode.createClient({ id, nodes, settings, random, bug, signatures, zone: plan.zones?.[id] }),
-    connect: (client, realPort, onAddresses) =>
-      new Promise((resolve, reject) => {
-        connecting.set(client, { resolve, reject, onAddresses })
-        post({ type: 'connect', id: client, port: realPort })
-      }),
+    machine: mode.createClient({ id, nodes, settings, random, bug, signatures, knowledge, zone: plan.zones?.[endpointOf(id)] }),
+    async connect(_, realPort, onAddresses) {
+      if (isFirst) post({ type: 'connect', id, port: realPort })
+      await endpoint.connected.promise
+      endpoint.listeners.push(onAddresses)
+      return endpoint.addresses
+    },
   })
-  clients.set(id, endpoint)
-  return endpoint
+  clients.set(id, client)
+  return client
 }

@@ -5,7 +5,7 @@ import { firstIdOf, READ, WRITE } from '../../../models/id-workload.ts'
 import type { EndpointId, Operation, OperationResult } from '../../../protocol/machine.ts'
 import type { HttpWorkload } from '../../../protocol/mode.ts'
 import type { ClientConnection, ConnectionOptions } from '../../../workload/client-connection.ts'
-import type { LoadPlan, OperationSource } from '../../../workload/types.ts'
+import type { GeneratedOperation, LoadPlan, OperationSource } from '../../../workload/types.ts'
 import type { Application } from '../app/application.ts'
 import { type ConnectionContext, ServerConnection } from '../connections.ts'
 import type { Host } from '../host.ts'
@@ -14,9 +14,6 @@ import { commandSession, type ReadCommand } from './command-session.ts'
 import { openHttpSession } from './http-session.ts'
 import type { ListingContext } from './listing.ts'
 import { UsualAnswer } from './success.ts'
-
-/** A write that is given up counts as an outage, so it first gets the second after which it would count as one anyway. */
-const DRAIN_MS = 1_000
 
 export interface HttpClientsOptions {
   readonly workload: HttpWorkload
@@ -109,7 +106,6 @@ export class HttpClients {
     const reader = new ServerConnection(this.#readContext, options)
     const all = [direct, writer, reader]
     return {
-      drainMs: DRAIN_MS,
       invoke: (operation) => {
         if (Object.hasOwn(this.#options.servers.system.commands ?? {}, operation.f)) this.noteFault()
         if (operation.f === READ) return reader.invoke({ ...operation, value: null, ...this.#defaultTarget(operation) })
@@ -130,22 +126,21 @@ export class HttpClients {
     }
   }
 
-  /** Each client keeps to its share of the copies, so that a copy which hangs does not hold up the requests to the others. */
-  operationSources({ clients, spareClients = [] }: LoadPlan): readonly OperationSource[] {
-    return [...clients, ...spareClients].map((_, index) => {
+  /** Each endpoint keeps to its share of the copies, so that a copy which hangs does not hold up the requests to the others. */
+  operationSources({ clients }: LoadPlan): readonly OperationSource[] {
+    return clients.map((_, index) => {
       let turn = 0
       const target = (): EndpointId | undefined => {
         const copies = this.#copiesInService()
         const share = copies.filter((_id, at) => at % clients.length === (index % copies.length) % clients.length)
         return share[turn++ % share.length]
       }
-      return {
-        next: () => {
-          const via = this.#options.workload.isApplication ? target() : undefined
-          return { f: WRITE, key: '', value: String(this.#nextId++), about: 'own', ...(via !== undefined && { via }) }
-        },
-        recordResult: () => {},
+      const next = (): GeneratedOperation => {
+        const via = this.#options.workload.isApplication ? target() : undefined
+        return { f: WRITE, key: '', value: String(this.#nextId++), about: 'own', ...(via !== undefined && { via }) }
       }
+      // A retry has an id of its own, or the load itself would cause the duplicates that the checks look for.
+      return { next, retryOf: next, recordResult: () => {} }
     })
   }
 

@@ -1,5 +1,5 @@
 /** Finds the stale reads and lost writes of a run, and decides what its history cannot tell. */
-import { KeyValueHistory } from '../../../checkers/data-anomalies.ts'
+import { KeyValueHistory, type WriteEvidence } from '../../../checkers/data-anomalies.ts'
 import type { Anomalies } from '../../../checkers/staleness/stale-reads.ts'
 import { BadHistory } from '../../../history/bad-history-error.ts'
 import { NOTHING_LOST } from '../../../models/id-workload.ts'
@@ -8,8 +8,8 @@ import type { Run } from '../../run/run.ts'
 import { judgeUnrecorded } from '../check-runner.ts'
 import { accessOf } from './request-figures.ts'
 
-/** `why` says that the history can tell nothing. */
-export type Findings = Anomalies | { readonly why: string }
+/** `why` says that the history can tell nothing. `writes` are given with the lost writes. */
+export type Findings = (Anomalies & { readonly writes?: readonly WriteEvidence[] }) | { readonly why: string }
 
 /** Whether clients have read or written keys whose values the lab can follow. */
 export function hasKeyValueHistory({ mode, history }: Run): boolean {
@@ -28,7 +28,14 @@ export function findLostWrites(run: Run, checked: TimedVerdict | null): Findings
   if (run.history.recorder.full) return { why: 'the history reached its size limit' }
   const { verdict, why } = checked.verdict
   if (verdict === 'unknown') return { why }
-  return verdict === 'valid' ? { proved: [], undecided: [] } : searchHistory(run, (history) => history.lostWrites())
+  return searchHistory(run, (history) => {
+    const writes = history.writeEvidence()
+    const { proved, undecided } = verdict === 'valid' ? { proved: [], undecided: [] } : history.lostWrites()
+    const discarded = writes.flatMap(({ write }) =>
+      write.outcome === 'ok' && run.sceneTracker.isDiscarded(write.completion ?? {}) ? write : [],
+    )
+    return { proved: [...new Set([...proved, ...discarded])], undecided, writes }
+  })
 }
 
 /** Returns the latest verdict of `nothing-lost`, unless a write or a fault has followed it. */
@@ -47,7 +54,7 @@ export async function judgeLosses(run: Run): Promise<TimedVerdict> {
   return { verdict: await judgeUnrecorded(run, NOTHING_LOST), atNs: run.clock.nowNs() }
 }
 
-function searchHistory({ history, mode }: Run, search: (history: KeyValueHistory) => Anomalies): Findings {
+function searchHistory({ history, mode }: Run, search: (history: KeyValueHistory) => Findings): Findings {
   const why = mode.data?.whyUncheckable?.(NOTHING_LOST) ?? null
   if (why !== null) return { why }
   try {

@@ -1,13 +1,13 @@
-/** Lists the requests that were due in a run, each with its period and zone, and measures a selection of them. */
+/** Gives each request of a run its period, zone and kind, and selects among them. */
 import type { EventColumns } from '../../../history/event-columns.ts'
 import type { HistoryEvent } from '../../../history/event-types.ts'
-import { isUserClient } from '../../../protocol/endpoint-ids.ts'
-import type { Latencies, Latency } from '../../../report/figures.ts'
-import { LATENCIES, type LatencyName } from '../../../util/percentile.ts'
+import { endpointOf, isUserClient } from '../../../protocol/endpoint-ids.ts'
+import type { Throughput } from '../../../report/figures.ts'
+import type { Span } from '../../../report/stalls.ts'
 import type { LoadSpan } from '../../run/clients/load-schedule.ts'
 import type { Run } from '../../run/run.ts'
-import { lengthNs, requestWaitsSince, type Wait } from '../due-waits.ts'
-import { countOf, latencyMs, leastLatencyMs } from '../latency-statistics.ts'
+import { countOf } from './request-statistics.ts'
+import { listRequests, type Request } from './requests.ts'
 
 export type Access = 'read' | 'write'
 
@@ -21,7 +21,7 @@ export interface Placement {
   readonly zone?: string | undefined
 }
 
-export interface DueWait extends Wait, Placement {
+export interface PlacedRequest extends Request, Placement {
   readonly access: Access | null
 }
 
@@ -29,18 +29,18 @@ export interface DueWait extends Wait, Placement {
 export interface Selection {
   readonly period: string | null
   readonly zone: string | null
+  readonly access?: Access | undefined
 }
 
-export function isSelected({ period, zone }: Selection, placed: Placement): boolean {
+export function isSelected({ period, zone, access }: Selection, placed: Placement & { readonly access?: Access | null }): boolean {
+  if (access !== undefined && access !== placed.access) return false
   return (period === null || period === placed.period) && (zone === null || zone === placed.zone)
 }
 
 /** Returns null for a request that neither reads nor writes a key, such as `lock` or an operation of a user's protocol. */
 export function accessOf(history: EventColumns, at: number): Access | null {
-  return history.isDataAt(at) ? classifyOperation(history.fAt(at)) : null
-}
-
-function classifyOperation(f: string): Access | null {
+  if (!history.isDataAt(at)) return null
+  const f = history.fAt(at)
   if (READS.includes(f)) return 'read'
   return WRITES.includes(f) ? 'write' : null
 }
@@ -49,40 +49,58 @@ export function placeRequest(run: Run, { client = '', time }: Pick<HistoryEvent,
   const { schedule } = run.load
   return {
     period: run.periods.nameAt(schedule.dueNsOf(time)),
-    zone: schedule.loadAt(time)?.zones?.[client] ?? run.plan.zones?.zoneOf(client),
+    zone: schedule.loadAt(time)?.zones?.[endpointOf(client)] ?? run.plan.zones?.zoneOf(client),
   }
 }
 
-/** Returns the requests that were due before `untilNs`, shortest wait first. It does not flush the history. */
-export function listDueRequests(run: Run, untilNs: number): readonly DueWait[] {
+/** Returns the requests that were due before `untilNs`. It does not flush the history. */
+export function listPlacedRequests(run: Run, untilNs: number): readonly PlacedRequest[] {
   const history = run.history.writtenEvents()
   const { schedule } = run.load
   const cutsNs = [...run.periods.boundariesNs.filter((ns) => ns < untilNs), untilNs]
-  const requests: DueWait[] = []
-  const unsent: Wait[] = []
+  const placed: PlacedRequest[] = []
+  // A load chooses an operation only when it sends it, so the mix of its sent requests stands in for that of the others.
   const mixes = new Map<LoadSpan | undefined, Map<Access | null, number>>()
-  for (const wait of requestWaitsSince(history, schedule, 0, cutsNs)) {
-    const { sent } = wait
-    if (sent === undefined) unsent.push(wait)
-    if (sent === undefined || wait.fromNs >= untilNs || history.isAdministrationAt(sent.at)) continue
-    const access = accessOf(history, sent.at)
-    const client = history.clientAt(sent.at) ?? ''
-    requests.push({ ...wait, access, ...placeRequest(run, { client, time: sent.ns }) })
-    if (isUserClient(client)) continue
-    const load = schedule.loadAt(sent.ns)
-    const mix = mixes.get(load) ?? new Map<Access | null, number>()
-    mixes.set(load, mix.set(access, (mix.get(access) ?? 0) + 1))
+  for (const request of listRequests(history, schedule, 0, cutsNs).filter(({ dueNs }) => dueNs < untilNs)) {
+    const { at, dueNs, sentNs, count } = request
+    const mix = mixes.getOrInsertComputed(schedule.loadAt(dueNs), () => new Map())
+    if (at === undefined) {
+      const total = mix.values().reduce((sum, sent) => sum + sent, 0)
+      for (const [access, sent] of mix)
+        placed.push({ ...request, count: (count * sent) / total, access, period: run.periods.nameAt(dueNs) })
+      continue
+    }
+    const access = accessOf(history, at)
+    const client = history.clientAt(at) ?? ''
+    placed.push({ ...request, access, ...placeRequest(run, { client, time: sentNs }) })
+    if (!isUserClient(client)) mix.set(access, (mix.get(access) ?? 0) + 1)
   }
-  // A load chooses an operation only when it sends it. If the mode chooses, the mix of the sent requests stands in for the load's own.
-  for (const wait of unsent.filter(({ fromNs }) => fromNs < untilNs)) {
-    const load = schedule.loadAt(wait.fromNs)
-    const planned = load?.mix && Object.entries(load.mix).map(([f, weight]) => [classifyOperation(f), weight] as const)
-    const mix = (planned ?? [...(mixes.get(load) ?? new Map([[null, 1]]))]).filter(([, weight]) => weight > 0)
-    const total = mix.reduce((sum, [, weight]) => sum + weight, 0)
-    const period = run.periods.nameAt(wait.fromNs)
-    for (const [access, count] of mix) requests.push({ ...wait, count: (wait.count * count) / total, access, period, zone: wait.zone })
+  return placed
+}
+
+/** Returns the parts of a period, or of the whole run, in which a load ran. Without a load, they reach from the first request to the last. */
+export function measuredSpans(run: Run, requests: readonly Request[], period: string | null, untilNs: number): readonly Span[] {
+  const { loads } = run.load.schedule
+  const ofRequests = (): Span => ({
+    fromNs: requests.reduce((first, { dueNs }) => Math.min(first, dueNs), Number.POSITIVE_INFINITY),
+    toNs: requests.reduce((last, { endNs }) => Math.max(last, endNs), 0),
+  })
+  return (loads.length > 0 ? loads : [ofRequests()]).flatMap((active) => {
+    const toNs = Math.min(active.toNs, untilNs)
+    const startsNs = [active.fromNs, ...run.periods.boundariesNs.filter((ns) => ns > active.fromNs)].filter((ns) => ns < toNs)
+    const spans = startsNs.map((fromNs, at) => ({ fromNs, toNs: startsNs[at + 1] ?? toNs }))
+    return spans.filter(({ fromNs }) => period === null || run.periods.nameAt(fromNs) === period)
+  })
+}
+
+/** Counts the answers that came in the spans, whenever their requests were due. */
+export function measureThroughput(requests: readonly Request[], spans: readonly Span[]): Throughput {
+  const isInside = (ns: number): boolean => spans.some(({ fromNs, toNs }) => ns > fromNs && ns <= toNs)
+  return {
+    answers: requests.filter(({ state, endNs }) => state === 'answered' && isInside(endNs)).length,
+    unsent: countOf(requests.filter(({ at, dueNs }) => at === undefined && isInside(dueNs))),
+    seconds: spans.reduce((sum, { fromNs, toNs }) => sum + toNs - fromNs, 0) / 1e9,
   }
-  return requests.sort((a, b) => lengthNs(a) - lengthNs(b))
 }
 
 /** Whether a load ran at `rate=max` in the period, or in the whole run. Its requests are never due. */
@@ -91,22 +109,4 @@ export function hasUnlimitedLoad({ load, periods }: Run, period: string | null):
     const timesNs = [fromNs, ...periods.boundariesNs.filter((ns) => ns > fromNs && ns < toNs)]
     return period === null || timesNs.some((ns) => periods.nameAt(ns) === period)
   })
-}
-
-export function countRequests(requests: readonly Wait[]): { readonly due: number; readonly sent: number; readonly served: number } {
-  return {
-    due: countOf(requests),
-    sent: requests.filter(({ sent }) => sent !== undefined).length,
-    served: requests.filter(({ sent }) => sent?.isServed === true).length,
-  }
-}
-
-export function measureLatencies(requests: readonly Wait[]): Latencies {
-  const latencies: Partial<Record<LatencyName, Latency>> = {}
-  for (const name of LATENCIES) {
-    const ms = latencyMs(requests, name)
-    if (ms === null) continue
-    latencies[name] = Number.isFinite(ms) ? { ms } : { ms: leastLatencyMs(requests, name) as number, isLowerBound: true }
-  }
-  return latencies
 }

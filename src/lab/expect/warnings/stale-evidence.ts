@@ -10,7 +10,7 @@ import type { Change } from '../../run/change-log.ts'
 import type { TimedVerdict } from '../../run/checking/unchecked-operations.ts'
 import { countOperations, observedOperations } from '../../run/history-queries.ts'
 import { counterClaimOf, countSince, holdsForCount, OPERATION_COUNTERS, SUCCESS_COUNTERS } from '../counter-claims.ts'
-import { latencyMs, waitsSince } from '../latency-statistics.ts'
+import { latencySpans, spansLatencyMs } from '../latency-subjects.ts'
 
 type Scope = Pick<CommandScope, 'session' | 'line'>
 
@@ -78,9 +78,9 @@ function holdsOnlyThroughEarlier(scope: CommandScope, expectation: Expectation, 
   const holdsFor = (value: number | null): boolean => value !== null && holdsForCount(session, expectation, value)
   if (claim.kind === 'comparison' && claim.fact.kind === 'latency') {
     const { of, isFromDue } = claim.fact
-    const waits = waitsSince(run.history.events(), run.load.schedule, session.mark.ns, isFromDue)
+    const waits = latencySpans(run, session.mark.ns, isFromDue)
     const [earlier, later] = [waits.filter(({ fromNs }) => fromNs < change.atNs), waits.filter(({ fromNs }) => fromNs >= change.atNs)]
-    return holdsFor(latencyMs(earlier, of)) && !holdsFor(latencyMs(later, of))
+    return holdsFor(spansLatencyMs(earlier, of)) && !holdsFor(spansLatencyMs(later, of))
   }
   const counted = counterClaimOf(session, expectation)
   if (counted === null || counted.isUpperLimit) return false

@@ -5,7 +5,7 @@ import type { UnwrittenWrites } from '../../../history/history-tail.ts'
 import type { HistoryRecorder, RecorderSource } from '../../../history/recorder.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { onlyWritesValues } from '../../../workload/load/operation-generator.ts'
-import type { Drain, LoadGenerator, LoadOptions, LoadPlan, LoadReport } from '../../../workload/types.ts'
+import type { Drain, LoadChange, LoadGenerator, LoadOptions, LoadPlan, LoadReport } from '../../../workload/types.ts'
 import { Refusal } from '../command-outcome.ts'
 import { LoadSchedule } from './load-schedule.ts'
 import { pairLoadEvents } from './operation-reports.ts'
@@ -83,7 +83,7 @@ export class LoadRunner {
     }
   }
 
-  /** The clients of the running load; none without a load. */
+  /** The endpoints of the running load; none without a load. */
   async clients(): Promise<readonly EndpointId[]> {
     return (await this.#active)?.clients ?? []
   }
@@ -99,11 +99,11 @@ export class LoadRunner {
     active?.load.set(name, value)
   }
 
-  async setRate(rate: number): Promise<void> {
+  async change(change: LoadChange): Promise<void> {
     const active = await this.#active
     if (active === null || this.#ending !== null) throw new Refusal('no load is running. Type "load start" first')
-    this.#rate = rate
-    active.load.setRate(rate)
+    this.#rate = change.rate ?? this.#rate
+    active.load.change(change)
   }
 
   /** Stops the load and resolves to its totals. Concurrent callers get the same report. */
@@ -127,10 +127,15 @@ export class LoadRunner {
   async #start(plan: LoadPlan): Promise<ActiveLoad> {
     const epoch = this.#nextEpoch()
     const isPlain = !this.#drawsOwnRequests && plan.transactions === undefined && onlyWritesValues(plan.mix)
-    const ofKeys: UnwrittenWrites = { kind: 'load', firstKey: plan.firstKey ?? 1, keys: plan.keys }
+    const ofKeys: UnwrittenWrites = {
+      kind: 'load',
+      firstKey: plan.firstKey ?? 1,
+      keys: plan.keys,
+      ...(plan.hasOnceKeys === true && { hasOnceKeys: true }),
+    }
     const source = this.#recorder.source(`load${epoch}`, isPlain ? [ofKeys] : [ofKeys, { kind: 'anything' }])
     const onEvent = pairLoadEvents(plan.timeoutMs, this.#onOperation)
-    this.schedule.onLoadStart({ zones: plan.zones, mix: this.#drawsOwnRequests ? undefined : plan.mix })
+    this.schedule.onLoadStart(plan)
     const onReport = (report: LoadReport): void => {
       this.schedule.onReport(report)
       source.push(report.events, report.upToNs)

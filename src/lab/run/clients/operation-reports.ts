@@ -1,6 +1,8 @@
 /** Selects the client operations that are evidence of the cluster's health. */
+
 import type { FinishedOperation } from '../../../cluster/health/operation-evidence.ts'
 import type { HistoryEvent, OperationRequest } from '../../../history/event-types.ts'
+import { endpointOf } from '../../../protocol/endpoint-ids.ts'
 
 /** Whether the request leaves the choice of nodes and quorums to the cluster, so that its outcome says something about the cluster. */
 export function isPlainRequest({ via, options = {}, about }: OperationRequest): boolean {
@@ -14,6 +16,14 @@ export function pairLoadEvents(timeoutMs: number, report: (operation: FinishedOp
     const atMs = time / 1e6
     if (type === 'invoke') startsMs.set(client, atMs)
     else if (about !== 'cluster' && txn === undefined)
-      report({ f, client, error, isOfLoad: true, timeoutMs, startMs: startsMs.get(client) ?? atMs, endMs: atMs })
+      report({
+        f,
+        client: client && endpointOf(client),
+        error,
+        isOfLoad: true,
+        timeoutMs,
+        startMs: startsMs.get(client) ?? atMs,
+        endMs: atMs,
+      })
   }
 }

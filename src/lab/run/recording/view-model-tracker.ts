@@ -5,7 +5,7 @@ import { type Evidence, NO_EVIDENCE } from '../../../checkers/evidence.ts'
 import { StampedEventIndex } from '../../../events/causality/stamped-events.ts'
 import { emptyScene, type Scene } from '../../../events/scene/scene.ts'
 import { reduceScene } from '../../../events/scene/scene-reducer.ts'
-import type { InvariantRow } from '../../../protocol/display-types.ts'
+import type { InvariantRow, WriteAnswer } from '../../../protocol/display-types.ts'
 import { initialNodeIds } from '../../../protocol/endpoint-ids.ts'
 import type { PictureSource } from '../../../protocol/mode-picture.ts'
 import type { HostMonitor } from '../host/host-monitor.ts'
@@ -66,6 +66,11 @@ export class SceneTracker {
 
   get modeInvariants(): readonly InvariantRow[] {
     return this.#sampler?.modeInvariants ?? []
+  }
+
+  /** Whether the mode knows that the write which got this answer is lost. */
+  isDiscarded(answer: WriteAnswer): boolean {
+    return this.#sampler?.isDiscarded(answer) ?? false
   }
 
   get invariantEvidence(): Evidence {

@@ -60,7 +60,7 @@ export function keysInGap({ loads, keys }: HistoryGap): readonly string[] {
 }
 
 export function namesAllKeys({ mayBeAnything, loads }: HistoryGap): boolean {
-  return !mayBeAnything && loads.every(({ keys }) => keys <= MAX_LOAD_KEYS)
+  return !mayBeAnything && loads.every(({ keys, hasOnceKeys }) => keys <= MAX_LOAD_KEYS && hasOnceKeys !== true)
 }
 
 function readTail(folder: string, historyBytes: number, wasCut: boolean): readonly UnwrittenWrites[] {

@@ -6,7 +6,7 @@
 import { Mutex } from 'async-mutex'
 import type { SampleEvent } from '../../../events/event-types.ts'
 import type { LabEvent } from '../../../language/answer-types.ts'
-import type { InvariantRow, InvariantWatch } from '../../../protocol/display-types.ts'
+import type { InvariantRow, InvariantWatch, WriteAnswer } from '../../../protocol/display-types.ts'
 import { LiveInvariant } from '../../../protocol/live-invariant.ts'
 import type { EndpointId, MachineEvent } from '../../../protocol/machine.ts'
 import type { ClusterInspector, Mode, NodeView, Settings } from '../../../protocol/mode.ts'
@@ -51,6 +51,10 @@ export class InvariantSampler {
     const damage = this.#run.damage(String(node))
     if (event.reason === 'halted' && damage !== undefined) this.#noCrashRule.markHeld(`${String(node)} halted, as it must: ${damage}`)
     else this.#noCrashRule.markViolated(text)
+  }
+
+  isDiscarded(answer: WriteAnswer): boolean {
+    return this.#watch?.isDiscarded?.(answer) ?? false
   }
 
   /** The current status of each invariant that the mode defines, one display row each. */

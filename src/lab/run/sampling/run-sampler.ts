@@ -8,7 +8,7 @@ import { type Evidence, NO_EVIDENCE } from '../../../checkers/evidence.ts'
 import type { SampleEvent } from '../../../events/event-types.ts'
 import { separateStyles } from '../../../events/view-styles.ts'
 import type { NetworkReport } from '../../../network/types.ts'
-import type { InvariantRow } from '../../../protocol/display-types.ts'
+import type { InvariantRow, WriteAnswer } from '../../../protocol/display-types.ts'
 import { clusterPortOf } from '../cluster-inspector.ts'
 import { deadEndOf } from '../dead-end.ts'
 import { emitSample, emitViolation } from '../recording/event-emitters.ts'
@@ -163,6 +163,10 @@ export class RunSampler {
 
   get modeInvariants(): readonly InvariantRow[] {
     return this.#invariants.modeRows
+  }
+
+  isDiscarded(answer: WriteAnswer): boolean {
+    return this.#invariants.isDiscarded(answer)
   }
 
   get invariantEvidence(): Evidence {

@@ -5,8 +5,8 @@
 import { isServedBy } from '../../../checkers/availability.ts'
 import type { SampleEvent } from '../../../events/event-types.ts'
 import type { HistoryEvent } from '../../../history/event-types.ts'
-import { differsMuch } from '../../../report/load-shortfall.ts'
 import { percentile } from '../../../util/percentile.ts'
+import { differsMuch } from '../../expect/value-range.ts'
 import type { LoadRunner } from '../clients/load-runner.ts'
 
 type LoadPort = Pick<LoadRunner, 'rate' | 'schedule'>
@@ -65,7 +65,9 @@ export class ThroughputMeter {
     this.#conflicts = 0
     this.#latenciesNs = []
     this.#dueLatenciesNs = []
-    return wantedRate && dueP99Ms !== null && differsMuch(ended.p99Ms, dueP99Ms) ? { ...ended, behind: { dueP99Ms, wantedRate } } : ended
+    return wantedRate && dueP99Ms !== null && differsMuch(ended.p99Ms ?? 0, dueP99Ms)
+      ? { ...ended, behind: { dueP99Ms, wantedRate } }
+      : ended
   }
 }
 

@@ -2,10 +2,11 @@
 
 import { assert, unreachable } from '../../../protocol/assert.ts'
 import { isClient } from '../../../protocol/endpoint-ids.ts'
-import type { Control, EndpointId, InspectQuery, Operation } from '../../../protocol/machine.ts'
+import { type Control, type EndpointId, type InspectQuery, OPEN_SESSION, type Operation } from '../../../protocol/machine.ts'
 import type { ClientMachineOptions } from '../../../protocol/mode.ts'
 import type { Random } from '../../../protocol/random.ts'
 import { aboutRequest, durationSetting, reasonEvent } from '../../../protocol/recorded-reason.ts'
+import { type SharedKnowledge, shared } from '../../../protocol/shared-knowledge.ts'
 import { readFields } from '../../../util/schema.ts'
 import { MAX_QUEUED } from '../../shared/client/mode-parameters.ts'
 import { DisklessMachine } from '../../shared/diskless-machine.ts'
@@ -38,8 +39,8 @@ export class DynamoClient extends DisklessMachine {
   readonly #suspicions: Suspicions
   readonly #router: RequestRouter
   readonly #poller: MembershipPoller
-  readonly #contexts = new ContextCache()
-  readonly #fencing = new IncarnationFencing((to, body, timeoutUs, done) => this.#rpc?.call(to, body, timeoutUs, done))
+  readonly #contexts: ContextCache
+  readonly #fencing: IncarnationFencing
   readonly #queue: Operation[] = []
   #rpc: DynamoRpcCaller | null = null
   #incarnation = 1
@@ -47,16 +48,19 @@ export class DynamoClient extends DisklessMachine {
   #current: Operation | null = null
   #activeRequest: RetryingRequest | null = null
 
-  constructor({ id, nodes, settings, random, zone }: ClientMachineOptions) {
+  constructor({ id, nodes, settings, random, zone, knowledge }: ClientMachineOptions) {
     super()
     assert(nodes.length > 0, 'a client needs a node')
     this.#id = id
     this.#liveOptions = new LiveOptions(settingSpecs, parseDynamoOptions, settings)
     this.#distances = distancesOfClient({ id, settings, zone })
     this.#random = random
-    this.#suspicions = this.#createSuspicions()
-    this.#router = new RequestRouter(nodes, this.#options, this.#distances, random, this.#suspicions)
+    this.#contexts = shared(knowledge, 'contexts', () => new ContextCache())
+    this.#fencing = new IncarnationFencing((to, body, timeoutUs, done) => this.#rpc?.call(to, body, timeoutUs, done), knowledge)
+    this.#suspicions = this.#createSuspicions(knowledge)
+    this.#router = new RequestRouter(nodes, this.#options, this.#distances, random, this.#suspicions, knowledge)
     this.#poller = new MembershipPoller({
+      knowledge,
       route: this.#router,
       distances: this.#distances,
       suspicions: this.#suspicions,
@@ -70,10 +74,11 @@ export class DynamoClient extends DisklessMachine {
     return this.#liveOptions.now
   }
 
-  #createSuspicions(): Suspicions {
+  #createSuspicions(knowledge: SharedKnowledge | undefined): Suspicions {
     if (this.#options.coordination === 'server') return NO_SUSPICIONS
-    if (this.#options.routing === 'basic') return new ExpiringSuspicions(this.timers, MAX_SUSPICION_US)
+    if (this.#options.routing === 'basic') return new ExpiringSuspicions(this.timers, MAX_SUSPICION_US, knowledge)
     return new ProbedSuspicions({
+      knowledge,
       timers: this.timers,
       distances: this.#distances,
       options: () => this.#options,
@@ -116,7 +121,8 @@ export class DynamoClient extends DisklessMachine {
         this.#router.addNodes(control.nodes)
         return
       case 'invoke':
-        this.#invoke(control.operation)
+        if (control.operation.f === OPEN_SESSION) this.#prepare(control.operation)
+        else this.#invoke(control.operation)
         return
       case 'give-up':
         this.#activeRequest?.giveUp()
@@ -130,6 +136,14 @@ export class DynamoClient extends DisklessMachine {
       default:
         unreachable(control)
     }
+  }
+
+  /** Dynamo has no sessions, but the first request would have to fetch the membership map, and a put its node's incarnation. */
+  #prepare({ id, timeoutUs }: Operation): void {
+    const finish = (): void => void this.output.results.push({ id, outcome: 'ok', attempts: 0 })
+    this.#poller.whenReady(timeoutUs, () =>
+      this.#fencing.learnIncarnations(this.#router.needsMap ? this.#router.reachableNodes : [], timeoutUs, finish),
+    )
   }
 
   #invoke(operation: Operation): void {

@@ -1,6 +1,7 @@
 /** Keeps a client's membership map current (Dynamo §6.4): fetches it at first use, periodically, and when a reply shows a change. */
 
 import type { EndpointId } from '../../../protocol/machine.ts'
+import { type SharedKnowledge, shared } from '../../../protocol/shared-knowledge.ts'
 import type { Timers } from '../../shared/timers.ts'
 import type { ZoneDistances } from '../../shared/zone-distances.ts'
 import type { MessageBody } from '../core/node-context.ts'
@@ -9,6 +10,8 @@ import type { RequestRouter } from './request-router.ts'
 import type { Suspicions } from './suspicions.ts'
 
 export interface MembershipPollerOptions {
+  /** Of the clients that share it, only the first polls. */
+  readonly knowledge?: SharedKnowledge | undefined
   readonly route: RequestRouter
   readonly distances: ZoneDistances
   readonly suspicions: Suspicions
@@ -26,22 +29,23 @@ const INITIAL_ATTEMPTS = 2
 export class MembershipPoller {
   readonly #options: MembershipPollerOptions
   /** The membership map digest that each node last reported, so that a node with a stale map is not asked repeatedly. */
-  readonly #lastDigests = new Map<EndpointId, string>()
-  #isPolling = false
-  #isFetching = false
+  readonly #lastDigests: Map<EndpointId, string>
+  readonly #state: { isPolling: boolean; isFetching: boolean }
 
   constructor(options: MembershipPollerOptions) {
     this.#options = options
+    this.#lastDigests = shared(options.knowledge, 'digests', () => new Map())
+    this.#state = shared(options.knowledge, 'poller', () => ({ isPolling: false, isFetching: false }))
   }
 
   /** Calls `run` once a map has been fetched or the attempts have failed. Only the first operation has to wait. */
   whenReady(timeoutUs: number, run: () => void): void {
     const { route } = this.#options
-    if (this.#isPolling || !route.needsMap) {
+    if (this.#state.isPolling || !route.needsMap) {
       run()
       return
     }
-    this.#isPolling = true
+    this.#state.isPolling = true
     this.#schedulePoll()
     const asked = new Set<EndpointId>()
     const next = (): void => {
@@ -59,11 +63,11 @@ export class MembershipPoller {
   /** Handles the membership map digest in a reply from `node`: fetches that node's map if the digest is new. */
   noteDigest(node: EndpointId, digest: string): void {
     const { route } = this.#options
-    if (!route.needsMap || digest === route.digest || this.#lastDigests.get(node) === digest || this.#isFetching) return
+    if (!route.needsMap || digest === route.digest || this.#lastDigests.get(node) === digest || this.#state.isFetching) return
     this.#lastDigests.set(node, digest)
-    this.#isFetching = true
+    this.#state.isFetching = true
     this.#fetch(node, TIMEOUT_US, () => {
-      this.#isFetching = false
+      this.#state.isFetching = false
     })
   }
 

@@ -5,6 +5,7 @@
  */
 
 import type { EndpointId } from '../../../protocol/machine.ts'
+import { type SharedKnowledge, shared } from '../../../protocol/shared-knowledge.ts'
 import { MS, SECOND } from '../../../protocol/time.ts'
 import type { Timers } from '../../shared/timers.ts'
 import type { ZoneDistances } from '../../shared/zone-distances.ts'
@@ -14,6 +15,8 @@ import { readDistanceUs } from './reply-parser.ts'
 import type { Suspicions } from './suspicions.ts'
 
 export interface ProbingHost {
+  /** Of the clients that share it, the one that first suspects a node probes it. */
+  readonly knowledge?: SharedKnowledge | undefined
   readonly timers: Timers
   readonly distances: ZoneDistances
   options(): DynamoOptions
@@ -66,14 +69,16 @@ const SAMPLE_WEIGHT = 1 / 8
 export class ProbedSuspicions implements Suspicions {
   readonly #host: ProbingHost
   /** Each entry has one probe or timer pending, which ends the entry or leads to the next probe. */
-  readonly #suspects = new Map<EndpointId, Suspect>()
+  readonly #suspects: Map<EndpointId, Suspect>
   /** The series that each node passed last. */
-  readonly #passed = new Map<EndpointId, { readonly probes: number; readonly atUs: number }>()
-  #averageUs = 0
-  #heedsSlowRepliesFromUs = 0
+  readonly #passed: Map<EndpointId, { readonly probes: number; readonly atUs: number }>
+  readonly #replies: { averageUs: number; heedsSlowFromUs: number }
 
   constructor(host: ProbingHost) {
     this.#host = host
+    this.#suspects = shared(host.knowledge, 'suspects', () => new Map())
+    this.#passed = shared(host.knowledge, 'passed', () => new Map())
+    this.#replies = shared(host.knowledge, 'replies', () => ({ averageUs: 0, heedsSlowFromUs: 0 }))
   }
 
   order(nodes: readonly EndpointId[], isLocal = false): readonly EndpointId[] {
@@ -116,10 +121,10 @@ export class ProbedSuspicions implements Suspicions {
   recordLatency(node: EndpointId, tookUs: number, distanceUs = 0): void {
     const latencyUs = this.#withoutDistance(node, tookUs, distanceUs)
     const { nowUs } = this.#host.timers
-    const isSlow = latencyUs > SLOW_FACTOR * this.#averageUs + 2 * FAST_US
-    this.#averageUs += SAMPLE_WEIGHT * (latencyUs - this.#averageUs)
-    if (!isSlow || nowUs < this.#heedsSlowRepliesFromUs || this.#suspects.has(node)) return
-    this.#heedsSlowRepliesFromUs = nowUs + SLOW_REPLY_PAUSE_US
+    const isSlow = latencyUs > SLOW_FACTOR * this.#replies.averageUs + 2 * FAST_US
+    this.#replies.averageUs += SAMPLE_WEIGHT * (latencyUs - this.#replies.averageUs)
+    if (!isSlow || nowUs < this.#replies.heedsSlowFromUs || this.#suspects.has(node)) return
+    this.#replies.heedsSlowFromUs = nowUs + SLOW_REPLY_PAUSE_US
     const last = this.#passed.get(node)
     const isRelapse = last !== undefined && nowUs - last.atUs < RELAPSE_US
     this.#suspect(node, TRUSTED, isRelapse ? Math.min(RELAPSE_FACTOR * last.probes, MAX_PROBES_PER_SERIES) : PROBES_PER_SERIES)
@@ -131,7 +136,7 @@ export class ProbedSuspicions implements Suspicions {
     const asked = nodes.filter((node) => this.#rankOf(node) !== SILENT).slice(0, Math.max(1, n - 1))
     let outstanding = asked.length
     let isOver = false
-    const waitUs = forwardUs + SLOW_FACTOR * this.#averageUs + this.#host.distances.longestUs
+    const waitUs = forwardUs + SLOW_FACTOR * this.#replies.averageUs + this.#host.distances.longestUs
     const cancelWait = this.#host.timers.after('find-alternative', waitUs, () => finish(null))
     const cancel = (): void => {
       isOver = true

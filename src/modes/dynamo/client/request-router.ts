@@ -6,6 +6,7 @@
 
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { Random } from '../../../protocol/random.ts'
+import { type SharedKnowledge, shared } from '../../../protocol/shared-knowledge.ts'
 import type { ZoneDistances } from '../../shared/zone-distances.ts'
 import { MAX_MEMBERSHIP_CHANGES, mergeHistories } from '../membership/history-parse-and-merge.ts'
 import { buildRing } from '../ring/ring-builder.ts'
@@ -22,10 +23,17 @@ export class RequestRouter {
   readonly #random: Random
   readonly #suspicions: Suspicions
   #reachable: readonly EndpointId[] | null = null
-  #history: readonly RingChange[] = []
-  #ring: Ring | null = null
+  readonly #map: { history: readonly RingChange[]; ring: Ring | null }
 
-  constructor(nodes: readonly EndpointId[], options: DynamoOptions, distances: ZoneDistances, random: Random, suspicions: Suspicions) {
+  constructor(
+    nodes: readonly EndpointId[],
+    options: DynamoOptions,
+    distances: ZoneDistances,
+    random: Random,
+    suspicions: Suspicions,
+    knowledge?: SharedKnowledge,
+  ) {
+    this.#map = shared(knowledge, 'map', () => ({ history: [], ring: null }))
     this.#nodes = nodes
     this.#options = options
     this.#distances = distances
@@ -34,7 +42,7 @@ export class RequestRouter {
   }
 
   get digest(): string | null {
-    return this.#ring?.digest ?? null
+    return this.#map.ring?.digest ?? null
   }
 
   get needsMap(): boolean {
@@ -42,7 +50,7 @@ export class RequestRouter {
   }
 
   get reachableNodes(): readonly EndpointId[] {
-    return [...new Set([...(this.#ring?.members ?? []), ...this.#nodes])].filter((node) => this.isReachable(node))
+    return [...new Set([...(this.#map.ring?.members ?? []), ...this.#nodes])].filter((node) => this.isReachable(node))
   }
 
   restrictTo(nodes: readonly EndpointId[] | null): void {
@@ -61,10 +69,10 @@ export class RequestRouter {
 
   /** Merges a node's membership history into the client's by set union, as the nodes do. */
   mergeHistory(changes: readonly RingChange[]): void {
-    const history = mergeHistories(this.#history, changes)
-    if (history.length === this.#history.length || history.length > MAX_MEMBERSHIP_CHANGES) return
-    this.#history = history
-    this.#ring = buildRing(history, this.#options, { distinct: true })
+    const history = mergeHistories(this.#map.history, changes)
+    if (history.length === this.#map.history.length || history.length > MAX_MEMBERSHIP_CHANGES) return
+    this.#map.history = history
+    this.#map.ring = buildRing(history, this.#options, { distinct: true })
   }
 
   /** Returns the reachable nodes, best first. `key` is null for a request that concerns no key, and `isLocal` true for a local quorum. */
@@ -75,7 +83,7 @@ export class RequestRouter {
   }
 
   #nodesFor(key: string | null): readonly EndpointId[] {
-    const ring = this.#ring
+    const ring = this.#map.ring
     if (ring === null || ring.members.length === 0) return this.#distances.nearestFirst(this.#random.shuffle(this.#nodes))
     const members = key === null ? this.#distances.nearestFirst(this.#random.shuffle(ring.members)) : this.#listFor(ring, key)
     // Add the other known nodes, because the map may be so stale that all its members are gone.

@@ -1,5 +1,6 @@
 /** What a client or the load balancer remembers about coordinators that have failed it. The setting `routing` selects the implementation. */
 import type { EndpointId } from '../../../protocol/machine.ts'
+import { type SharedKnowledge, shared } from '../../../protocol/shared-knowledge.ts'
 import type { Timers } from '../../shared/timers.ts'
 
 export interface Suspicions {
@@ -49,10 +50,11 @@ const FIRST_PERIOD_US = 1_000_000
 export class ExpiringSuspicions extends NoSuspicions {
   readonly #timers: Timers
   readonly #maxPeriodUs: number
-  readonly #periods = new Map<EndpointId, { readonly untilUs: number; readonly us: number }>()
+  readonly #periods: Map<EndpointId, { readonly untilUs: number; readonly us: number }>
 
-  constructor(timers: Timers, maxPeriodUs = FIRST_PERIOD_US) {
+  constructor(timers: Timers, maxPeriodUs = FIRST_PERIOD_US, knowledge?: SharedKnowledge) {
     super()
+    this.#periods = shared(knowledge, 'suspicions', () => new Map())
     this.#timers = timers
     this.#maxPeriodUs = maxPeriodUs
   }

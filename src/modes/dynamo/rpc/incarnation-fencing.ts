@@ -3,6 +3,7 @@
  * So each write names its target's incarnation, and any other incarnation rejects it and reports its own number.
  */
 import type { EndpointId } from '../../../protocol/machine.ts'
+import { type SharedKnowledge, shared } from '../../../protocol/shared-knowledge.ts'
 import { readCount } from '../../../util/schema.ts'
 import type { MessageBody } from '../core/node-context.ts'
 
@@ -13,10 +14,25 @@ const MAX_TRIES = 3
 
 export class IncarnationFencing {
   readonly #send: CallFunction
-  readonly #incarnations = new Map<EndpointId, number>()
+  readonly #incarnations: Map<EndpointId, number>
 
-  constructor(send: CallFunction) {
+  constructor(send: CallFunction, knowledge?: SharedKnowledge) {
     this.#send = send
+    this.#incarnations = shared(knowledge, 'incarnations', () => new Map())
+  }
+
+  /** Asks the nodes that nobody has asked yet, with a request for the incarnation 0, which every node rejects. */
+  learnIncarnations(nodes: readonly EndpointId[], timeoutUs: number, done: () => void): void {
+    const unanswered = new Set(nodes.filter((node) => !this.#incarnations.has(node)))
+    if (unanswered.size === 0) done()
+    for (const node of unanswered) {
+      this.#incarnations.set(node, 0)
+      this.#send(node, { type: 'get', life: 0 }, timeoutUs, (reply) => {
+        if (reply !== null) this.#incarnations.set(node, readCount(reply.life) ?? 0)
+        unanswered.delete(node)
+        if (unanswered.size === 0) done()
+      })
+    }
   }
 
   /**

@@ -10,11 +10,16 @@
 const SAMPLE_WEIGHT = 1 / 4
 
 export class LatencyEstimator {
-  private averageUs = 0
+  private readonly average: { us: number }
   private readonly sentUs = new Map<number, number>()
 
+  /** Clients that share their knowledge pass the same `average`. */
+  constructor(average = { us: 0 }) {
+    this.average = average
+  }
+
   get minTimeoutUs(): number {
-    return 2 * this.averageUs
+    return 2 * this.average.us
   }
 
   startRequest(): void {
@@ -35,6 +40,6 @@ export class LatencyEstimator {
    */
   recordReply(attempt: number, nowUs: number, maxSampleUs: number): void {
     if (!this.sentUs.has(attempt)) return
-    this.averageUs += SAMPLE_WEIGHT * (Math.min(this.elapsedUs(attempt, nowUs), maxSampleUs) - this.averageUs)
+    this.average.us += SAMPLE_WEIGHT * (Math.min(this.elapsedUs(attempt, nowUs), maxSampleUs) - this.average.us)
   }
 }

@@ -7,11 +7,20 @@ import { describeMalformedFence, parseFence } from '../../../models/fencing-toke
 import { describeOperand, isOperand, storeOf } from '../../../models/operations.ts'
 import { assert } from '../../../protocol/assert.ts'
 import { isNode, PROBE_KEY } from '../../../protocol/endpoint-ids.ts'
-import type { Control, EndpointId, InspectQuery, MachineTimer, Operation, OperationResult } from '../../../protocol/machine.ts'
+import {
+  type Control,
+  type EndpointId,
+  type InspectQuery,
+  type MachineTimer,
+  OPEN_SESSION,
+  type Operation,
+  type OperationResult,
+} from '../../../protocol/machine.ts'
 import type { ClientMachineOptions } from '../../../protocol/mode.ts'
 import type { Random } from '../../../protocol/random.ts'
 import { aboutRequest, reasonEvent } from '../../../protocol/recorded-reason.ts'
 import { NO_SERIAL, type RpcSemantics, readRpcSemantics, rpcSetting } from '../../../protocol/rpc-semantics.ts'
+import { shared } from '../../../protocol/shared-knowledge.ts'
 import { isTooLarge } from '../../../protocol/size-limits.ts'
 import { DisklessMachine } from '../diskless-machine.ts'
 import { ZoneDistances } from '../zone-distances.ts'
@@ -39,11 +48,11 @@ export class LeaderClient extends DisklessMachine {
   private readonly random: Random
   private readonly distances: ZoneDistances
   protected readonly router: LeaderRouter
-  private readonly latency = new LatencyEstimator()
+  private readonly latency: LatencyEstimator
   private readonly queue: Operation[] = []
   private pending: PendingOperation | null = null
   /** The latest known incarnation of each node. A write names the incarnation that it is addressed to. */
-  private readonly incarnations = new Map<EndpointId, number>()
+  private readonly incarnations: Map<EndpointId, number>
   private session: { readonly id: number; serial: number } | null = null
   private attempts = 0
   private requests = 0
@@ -54,14 +63,16 @@ export class LeaderClient extends DisklessMachine {
 
   constructor(options: ClientMachineOptions, profile: ClientProfile) {
     super()
-    const { nodes, random, settings } = options
+    const { nodes, random, settings, knowledge } = options
     assert(nodes.length > 0, 'a client needs a node')
     this.clientId = options.id
     this.profile = profile
     this.rpc = readRpcSemantics(settings)
     this.random = random
     this.distances = ZoneDistances.ofMachine(options)
-    this.router = new LeaderRouter(nodes, random, this.distances)
+    this.router = shared(knowledge, 'router', () => new LeaderRouter(nodes, random, this.distances))
+    this.incarnations = shared(knowledge, 'incarnations', () => new Map())
+    this.latency = new LatencyEstimator(shared(knowledge, 'latency', () => ({ us: 0 })))
   }
 
   protected override get deadlineUs(): number {
@@ -114,6 +125,11 @@ export class LeaderClient extends DisklessMachine {
       return
     }
     const { f, key, value, options = {} } = operation
+    if (f === OPEN_SESSION) {
+      if (this.session === null) this.queue.push(operation)
+      else this.emitResult({ id, outcome: 'ok', attempts: 0 })
+      return
+    }
     const isChange = this.profile.membershipOperations.includes(f)
     if (f !== 'get' && !isChange && storeOf(f) === null) {
       refuse('unsupported', `${this.profile.mode} has no operation ${f}`)
@@ -163,7 +179,7 @@ export class LeaderClient extends DisklessMachine {
 
   private begin(operation: Operation): PendingOperation {
     const isWrite = storeOf(operation.f) !== null
-    const phase = isWrite && this.session === null ? 'open' : 'run'
+    const phase = (isWrite && this.session === null) || operation.f === OPEN_SESSION ? 'open' : 'run'
     const rpc = isWrite ? this.rpc : 'at-most-once'
     const pending = new PendingOperation(operation, { phase, request: this.nextRequestId(), nowUs: this.nowUs, profile: this.profile, rpc })
     if (isWrite && this.session !== null) pending.serial = this.nextSerial(pending)
@@ -291,7 +307,8 @@ export class LeaderClient extends DisklessMachine {
     if (!pending.isChange) this.latency.recordReply(reply.heard, this.nowUs, 2 * this.profile.failoverUs[1])
     if (pending.phase === 'open') {
       this.session = { id: reply.session, serial: 0 }
-      pending.startRunPhase(this.nextRequestId(), this.nextSerial(pending), this.nowUs)
+      if (pending.operation.f === OPEN_SESSION) this.complete({ id: pending.operation.id, outcome: 'ok', attempts: 0 })
+      else pending.startRunPhase(this.nextRequestId(), this.nextSerial(pending), this.nowUs)
       return
     }
     this.complete(pending.resultOf(reply, from))

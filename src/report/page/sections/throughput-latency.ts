@@ -1,9 +1,9 @@
 /** Report section with the throughput and latency plots. Observable Plot draws them, and the page's CSS colours them. */
 import { areaY, dot, gridY, lineY, type Markish, plot, rectY, ruleX, ruleY } from '@observablehq/plot'
 import { VIRTUAL_TIME_NOTE } from '../../formats/simulation-phrases.ts'
-import { describeBothLatencies } from '../../load-shortfall.ts'
 import type { ReportData, ThroughputBucket } from '../../recording/model.ts'
 import { simulationOf } from '../../recording/recorded-simulation.ts'
+import { describeShortfall } from '../../recording/stored-figures.ts'
 import { SvgDocument, svgToHtml } from '../charts/svg-dom.ts'
 import { GUTTER, PICTURE_WIDTH } from '../charts/time-axis.ts'
 import { EMPTY_HTML, type Html, html } from '../html.ts'
@@ -21,7 +21,7 @@ export function throughputLatencySection({ pace, story, endNs, result }: ReportD
       ? EMPTY_HTML
       : html`<p class="note">${VIRTUAL_TIME_NOTE} These plots show only the effects of the load, the faults and the protocol.</p>`
   const shortfall = result ? result.shortfall : story.shortfall
-  const behind = shortfall && html`<p class="note">${describeBothLatencies(shortfall)}</p>`
+  const behind = shortfall && html`<p class="note">${describeShortfall(shortfall)}</p>`
   return html`<section id="load" aria-labelledby="load-title"><h2 id="load-title">Throughput and latency</h2>${note}${behind ?? EMPTY_HTML}
 <figure><figcaption>The clients' operations that ended, per second, without the checker's reads: <span class="key key-ok">ok</span> <span class="key key-fail">fail, on top of it</span> <span class="key key-info">unknown, on top of both</span></figcaption>
 ${throughput(pace, endNs, marks)}</figure>

@@ -10,6 +10,7 @@
  * network.
  */
 import { assert } from '../../../protocol/assert.ts'
+import { endpointOf } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { Crc32 } from '../host-interface.ts'
 import type { SendTimestamp } from '../logical-clock.ts'
@@ -154,6 +155,18 @@ export function readEnvelopeKind(head: Uint8Array): { readonly kind: EnvelopeKin
   const kind = KINDS[head[3] ?? KINDS.length]
   if (u16(head, 0) !== MAGIC || head[2] !== VERSION || kind === undefined) return null
   return { kind, payloadAt: payloadStart(head) }
+}
+
+/**
+ * Returns the sender or receiver of a datagram whose address is that of `endpoint`. It differs for a further client of a load, which only
+ * the envelope names. Safe on malformed bytes.
+ */
+export function idOnEndpoint(head: Uint8Array, side: 'from' | 'to', endpoint: EndpointId): EndpointId {
+  const length = head[side === 'from' ? 22 : 23] ?? 0
+  if (length <= endpoint.length) return endpoint
+  const start = FIXED_HEADER_BYTES + (side === 'from' ? 0 : (head[22] ?? 0))
+  const id = String.fromCharCode(...head.subarray(start, start + length))
+  return endpointOf(id) === endpoint ? id : endpoint
 }
 
 function checksum(bytes: Uint8Array, crc32: Crc32): number {

@@ -3,8 +3,11 @@
  * few packets as possible.
  */
 import type { RemoteInfo, Socket } from 'node:dgram'
+import { endpointOf } from '../../../protocol/endpoint-ids.ts'
+import type { EndpointId } from '../../../protocol/machine.ts'
 import { LOOPBACK, openSocket } from '../../../util/io/udp-socket.ts'
 import { NamedCounters } from '../../node/counters.ts'
+import { idOnEndpoint } from '../../node/wire/envelope.ts'
 import { receiverPaceFor } from '../../node/wire/send-rate-limiter.ts'
 import { readPacket } from './packet.ts'
 import { PacketSender } from './packet-sender.ts'
@@ -23,8 +26,10 @@ export class RelaySocket {
   /** Counts dropped datagrams (`unmapped`) and packets (`malformed-packet`, `send-queue`, a system error code), or either (`unknown-sender`). */
   readonly dropped = new NamedCounters()
   readonly #socket: Socket
-  /** The receiver for each virtual port that this socket serves or has served; null once the receiver has left. */
-  readonly #receivers = new Map<number, DatagramReceiver | null>()
+  /** The endpoint of each virtual port that this socket serves or has served. */
+  readonly #endpoints = new Map<number, EndpointId>()
+  /** The further clients of a load have receivers, but no ports of their own. */
+  readonly #receivers = new Map<EndpointId, DatagramReceiver>()
   /** The size of this socket's receive buffer. The relay's sockets are under the same system limit, and so have the same size. */
   readonly #bufferBytes: number
   /** The senders by relay port. A link always uses the same one, or a later datagram could overtake an earlier one. */
@@ -43,7 +48,7 @@ export class RelaySocket {
     this.#bufferBytes = socket.getRecvBufferSize()
     socket.on('message', (packet, remote) => this.#onPacket(packet, remote))
     socket.on('error', (error) => {
-      for (const receiver of this.#receivers.values()) receiver?.fail(error)
+      for (const receiver of this.#receivers.values()) receiver.fail(error)
     })
   }
 
@@ -51,9 +56,11 @@ export class RelaySocket {
     return this.#socket.address().port
   }
 
-  /** Delivers the datagrams for a virtual port to `receiver`, or drops them if it is null. Call it before sending from that port. */
-  listen(virtualPort: number, receiver: DatagramReceiver | null): void {
-    this.#receivers.set(virtualPort, receiver)
+  /** Delivers the datagrams for `id` at a virtual port to `receiver`, or drops them if it is null. Call it before sending from that port. */
+  listen(virtualPort: number, id: EndpointId, receiver: DatagramReceiver | null): void {
+    this.#endpoints.set(virtualPort, endpointOf(id))
+    if (receiver === null) this.#receivers.delete(id)
+    else this.#receivers.set(id, receiver)
     this.#ownPort ||= virtualPort
   }
 
@@ -98,12 +105,14 @@ export class RelaySocket {
    * can be a closed client whose real port the system has since given to this socket.
    */
   #isRelayPort(port: number): boolean {
-    return this.#receivers.has(port) || [...this.#receivers.values()].some((receiver) => receiver?.isVirtualPort?.(port))
+    return this.#endpoints.has(port) || this.#receivers.values().some((receiver) => receiver.isVirtualPort?.(port))
   }
 
   readonly #deliver = (fromPort: number, toPort: number, bytes: Uint8Array): void => {
-    const receiver = this.#receivers.get(toPort)
-    if (receiver === undefined || receiver === null) this.dropped.add('unmapped')
+    const endpoint = this.#endpoints.get(toPort)
+    // A damaged envelope may name a client that does not exist. The endpoint's first client then counts the damage.
+    const receiver = endpoint && (this.#receivers.get(idOnEndpoint(bytes, 'to', endpoint)) ?? this.#receivers.get(endpoint))
+    if (!receiver) this.dropped.add('unmapped')
     else receiver.receive(fromPort, bytes)
   }
 

@@ -3,12 +3,13 @@
  * output, and sleeps until the next deadline.
  */
 
-import { isNode } from '../../../protocol/endpoint-ids.ts'
+import { endpointOf, isNode } from '../../../protocol/endpoint-ids.ts'
 import type { Control, EndpointId } from '../../../protocol/machine.ts'
 import type { UserCodeTimer } from '../../../util/io/user-code-timer.ts'
 import { DrainPolicy } from '../../node/drain-socket-before-timers.ts'
 import type { Datagram, Turn } from '../../node/host-interface.ts'
 import type { NodeCore } from '../../node/node-core.ts'
+import { idOnEndpoint } from '../../node/wire/envelope.ts'
 import { observation } from '../run-observer.ts'
 import type { HostClock } from '../skewed-clock.ts'
 import { type DatagramReceiver, RelaySocket } from './relay-socket.ts'
@@ -86,8 +87,8 @@ export class UdpEndpoint {
       this.#ports.set(id, port)
       this.#ids.set(port, id)
     }
-    this.#virtualPort ??= this.#ports.get(this.#core.id) ?? null
-    if (this.#virtualPort !== null && this.#state !== 'stopped') this.#socket.listen(this.#virtualPort, this.#receiver)
+    this.#virtualPort ??= this.#ports.get(endpointOf(this.#core.id)) ?? null
+    if (this.#virtualPort !== null && this.#state !== 'stopped') this.#socket.listen(this.#virtualPort, this.#core.id, this.#receiver)
   }
 
   /** Starts stepping the node core, the first time immediately. `NodeCore.recover` must have been called before. */
@@ -114,7 +115,7 @@ export class UdpEndpoint {
     this.#state = 'stopped'
     this.#unlisten?.()
     if (this.#timer !== null) clearTimeout(this.#timer)
-    if (this.#virtualPort !== null) this.#socket.listen(this.#virtualPort, null)
+    if (this.#virtualPort !== null) this.#socket.listen(this.#virtualPort, this.#core.id, null)
     if (this.#options.socket === undefined) await this.#socket.close()
   }
 
@@ -125,11 +126,12 @@ export class UdpEndpoint {
   }
 
   #receive(fromPort: number, bytes: Uint8Array): void {
-    const from = this.#ids.get(fromPort)
-    if (from === undefined) {
+    const endpoint = this.#ids.get(fromPort)
+    if (endpoint === undefined) {
       this.#socket.dropped.add('unknown-sender')
       return
     }
+    const from = idOnEndpoint(bytes, 'from', endpoint)
     if (this.#core.receive(from, bytes)) observation.observer?.onReceive?.(from, this.#core.id, bytes)
     this.wake()
   }
@@ -171,7 +173,7 @@ export class UdpEndpoint {
     // `onTurn` may have closed the endpoint, and a halted node must not send.
     if (this.#state === 'stopped') return
     observation.observer?.onSend?.(this.#core.id, to, bytes)
-    const port = this.#ports.get(to)
+    const port = this.#ports.get(endpointOf(to))
     if (port === undefined || this.#virtualPort === null) this.#socket.dropped.add('unmapped')
     else this.#socket.send(this.#virtualPort, port, bytes, isNode(to))
   }

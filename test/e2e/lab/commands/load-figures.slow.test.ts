@@ -1,4 +1,4 @@
-/** Tests where the figures of a load are shown: in a pipe, in the report of a running session, and in the tables of a run. */
+/** Tests where the figures of a load are shown: in a pipe, and in the tables of a run. */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
@@ -11,16 +11,12 @@ async function runLab(front: string, steps: readonly string[]) {
   return { out, suites: JSON.parse(readFileSync(join(dir, 'a.json'), 'utf8')).suites }
 }
 
-test('a pipe gets the answer of "load stop" and its table as comments, and the report has the p99 from the due time', async () => {
-  const dir = freshFolder()
-  const steps = ['load start rate=100/s', 'wait 1s', 'sleep all for=2s', 'wait 3s', 'load stop', 'report']
-  const { out } = await runBuilt(['--nodes', '3', '--simulated'], `${steps.join('\n')}\n`, dir)
-  const [, acked, dueMs] = /^ok (\d+) ok, .*; p99 ([\d.]+) ms from when/m.exec(out) ?? []
+test('a pipe gets the answer of "load stop" and its table as comments, with the p99 of "due-latency"', async () => {
+  const steps = ['load start rate=50/s', 'wait 1s', 'kill n1 n2 for=2s', 'wait 3s', 'load stop', 'let tail = due-latency(p99)']
+  const { out } = await runBuilt(['--nodes', '3', '--simulated'], `${steps.join('\n')}\n`, freshFolder())
+  const [, acked, ms] = /^ok (\d+) ok, .* p99 ([\d.]+) ms$/m.exec(out) ?? []
   expect(out).toMatch(new RegExp(`^# requests +${acked} ok `, 'm'))
-  expect(out).toMatch(new RegExp(`^# since due +p99 > ${dueMs} ms$`, 'm'))
-  const [, file] = /wrote (\S+report\.html)/.exec(out) ?? []
-  const section = /<section id="load".*?<figure>/s.exec(readFileSync(join(dir, file), 'utf8'))?.[0]
-  expect(section).toContain(`p99 ${dueMs} ms`)
+  expect(Number(/\$tail is ([\d.]+)/.exec(out)?.[1]).toFixed(1)).toBe(ms)
 })
 
 test('the table of several modes counts conflicts as "load stop" does', { tags: 'deep' }, async () => {
@@ -32,12 +28,13 @@ test('the table of several modes counts conflicts as "load stop" does', { tags: 
   expect(out).toMatch(new RegExp(`operations +${ok} ok, ${conflicts} conflicts `))
 })
 
-test('the comparison marks the p99 of an overloaded configuration as a lower bound', async () => {
-  const steps = ['disk all slow=50ms', 'load start rate=100/s mix=put:100 clients=2', 'wait 3s', 'load stop']
-  const { out, suites } = await runLab('mode: [raft, dynamo]\nmatrix:\n  - raft\n  - dynamo w=1', steps)
-  expect(suites[0].requests.isDueP99LowerBound).toBe(true)
-  expect(suites[0].figures.whole.latency.write.p99.isLowerBound).toBe(true)
-  expect(out).toMatch(/^raft.*\n?.* >1\.\ds/m)
+test('a matrix varies the rate of a load', async () => {
+  const { suites } = await runLab('mode: raft\nnodes: 1\nmatrix:\n  - load-rate=20/s\n  - load-rate=80/s', [
+    'load start',
+    'wait 1s',
+    'load stop',
+  ])
+  expect(suites.map(({ figures }) => Math.round(figures.whole.due / 10))).toEqual([2, 8])
 })
 
 test('rate=0 says that there is no limit', { tags: 'deep' }, async () => {

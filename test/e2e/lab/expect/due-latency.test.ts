@@ -1,79 +1,96 @@
-/** Tests the figures of a load that falls behind its rate, on the simulated computer. */
+/** Tests the claims about a load through an outage, with enough clients and with too few, on the simulated computer. */
 import { expect, test } from 'vitest'
 import { simulatedTable } from '../../simulated-table.ts'
 
 const add = simulatedTable('--seed', '1')
-const labOf = (...steps) => add(`---\nmode: raft\nnodes: 3\n---\n\`\`\`lab\n${steps.map((step) => `> ${step}\n`).join('')}\`\`\`\n`)
-const codesOf = ({ warnings = [] }) => warnings.map(({ code }) => code)
 
-const LOAD = ['load start rate=100/s mix=put:100', 'wait 500ms', 'mark']
-const FROZEN = [...LOAD, 'sleep all for=2s', 'wait 4s', 'load stop']
+function lab(name: string, steps: readonly string[], status = 'passed') {
+  const result = add(`---\nmode: raft\nnodes: 3\n---\n\`\`\`lab\n${steps.map((step) => `> ${step}\n`).join('')}\`\`\`\n`)
+  test(name, async () => {
+    const suite = await result()
+    expect([suite.status, suite.warnings ?? []], JSON.stringify(suite.cases.map(({ why }) => why))).toEqual([status, []])
+  })
+}
 
-const frozen = labOf(...FROZEN, 'expect latency(p90) < 100ms', 'expect due-latency(p99) > 1800ms', 'expect unsent-ops >= 90')
-test('two frozen seconds show from when the requests were due, and half of those requests are never sent', async () => {
-  const suite = await frozen()
-  expect([suite.status, codesOf(suite)]).toEqual(['unknown', ['omitted-latency']])
-  expect(suite.shortfall.isDueP99LowerBound).toBe(true)
-  expect(suite.shortfall.wantedRate).toBe(100)
-  expect(suite.shortfall.unsent).toBeLessThan(150)
-  expect(suite.shortfall.reachedRate).toBeCloseTo(100 - suite.shortfall.unsent / 4.5, -1)
-})
+const undecided = (claim: string) => `expect ${claim}\nunknown expected`
+const fails = (claim: string) => `expect ${claim}\nfail expected`
+const frozen = (options: string) => [`load start rate=50/s mix=put:100 ${options}`, 'wait 500ms', 'mark', 'sleep all for=2s', 'wait 4s']
 
-const ruled = labOf('load start rate=100/s mix=put:100', 'wait 1s', 'always latency(p90) < 100ms', 'sleep all for=2s', 'wait 4s')
-test('a rule gets that warning too', async () => {
-  expect(codesOf(await ruled())).toContain('omitted-latency')
-})
-
-const impatient = labOf(
-  'load start rate=100/s clients=20 timeout=80ms',
-  'wait 1s',
-  'sleep all for=1s',
-  'wait 3s',
+lab('an open load sends every request of two frozen seconds, and each shows its wait', [
+  ...frozen(''),
   'load stop',
-  'expect due-latency(p90) > 300ms',
   'expect unsent-ops = 0',
-)
-test('requests that time out count too', async () => {
-  expect((await impatient()).status).toBe('passed')
-})
+  'expect latency(p90) > 1500ms',
+  'expect due-latency(p90) < 3s',
+  fails('served > 80%'),
+])
 
-const unlimited = labOf('load start rate=max clients=1', 'wait 200ms', 'load stop', 'expect due-latency(p50) < 1s')
-test('there is no such figure at rate=max', async () => {
-  expect((await unlimited()).status).toBe('unknown')
-})
-
-const claimed = labOf(...FROZEN, 'expect due-latency(p90) < 1000s')
-test('requests that were never sent break any limit on that figure', async () => {
-  expect((await claimed()).status).toBe('failed')
-})
-
-const toTheEnd = labOf('load start rate=100/s timeout=30s', 'wait 2s', 'sleep all', 'wait 3s', 'load stop', 'expect latency(p50) < 100ms')
-test('an outage counts although no request is answered after it', async () => {
-  expect(codesOf(await toTheEnd())).toContain('omitted-latency')
-})
-
-const afterMark = labOf(
-  ...LOAD,
-  'sleep all for=2s',
-  'wait 4s',
+lab('what three clients could not send makes each figure a range', [
+  ...frozen('clients=3'),
+  'load stop',
+  'expect unsent-ops >= 45',
+  'expect served > 60%',
+  undecided('served > 80%'),
+  fails('served = 100%'),
+  undecided('throughput > 45/s'),
+  undecided('unserved-ops = 0'),
+  undecided('not acked < 170'),
+  undecided('due-latency(p90) < 1000s'),
+  'let tail = latency(p90)',
+  'let usual = latency(p50)',
+  undecided('ratio($tail, $usual) < 10'),
   'mark',
+  'put a 1',
+  'expect latency(mean) < 100ms',
+])
+
+lab('"available" is undecided if requests were never sent', [
+  'disk all slow=100ms',
+  'load start clients=3 rate=500/s mix=put:100',
+  'wait 300ms',
+  'load stop',
+  undecided('available'),
+])
+
+lab(
+  'a rule remembers that it was undecided',
+  ['load start clients=3 rate=50/s', 'wait 500ms', 'always latency(p90) < 100ms', 'sleep all for=500ms', 'wait 2s', 'mark', 'wait 1s'],
+  'unknown',
+)
+
+lab('a request that failed is slower than any limit', [
+  'load start rate=50/s timeout=80ms',
+  'wait 500ms',
+  'sleep all for=500ms',
+  'wait 1s',
+  'load stop',
+  fails('due-latency(p90) < 1000s'),
+])
+
+lab('a retried request is one request, and each attempt an operation', [
+  'load start rate=20/s mix=put:100 timeout=300ms retries=5 deadline=2s',
+  'wait 500ms',
+  'sleep all for=700ms',
   'wait 2s',
   'load stop',
-  'expect latency(p99) < 100ms',
-  'expect unsent-ops = 0',
-)
-test('an outage before the mark does not count', async () => {
-  const suite = await afterMark()
-  expect([suite.status, codesOf(suite)]).toEqual(['passed', []])
-})
+  'expect unserved-ops > 8',
+  'expect due-ops <= 51',
+  'expect served = 100%',
+])
 
-const calm = labOf(...LOAD, 'wait 2s', 'load stop', 'expect due-latency(p99) < 20ms', 'expect unsent-ops = 0')
-test('a load that keeps its rate has no shortfall', async () => {
-  const suite = await calm()
-  expect([suite.status, codesOf(suite), suite.shortfall]).toEqual(['passed', [], undefined])
-})
+lab('a running load takes more clients', [
+  'disk all slow=50ms',
+  'load start clients=1 rate=50/s mix=put:100',
+  'load set clients=50',
+  'wait 1s',
+  'load stop',
+  'expect served = 100%',
+])
 
-const stored = labOf(...FROZEN, 'let tail = latency(p90)', 'let usual = latency(p50)', 'expect ratio($tail, $usual) < 10')
-test('a ratio of latencies gets the warning too', async () => {
-  expect(codesOf(await stored())).toEqual(['omitted-latency'])
-})
+lab('at rate=max, no request is due, but answers are counted', [
+  'load start rate=max clients=1',
+  'wait 100ms',
+  'load stop',
+  undecided('due-latency(p50) < 1s'),
+  'expect throughput > 100/s',
+])

@@ -25,7 +25,7 @@ const LONE_REPLICA = ['mode: dynamo', 'nodes: 1', 'n: 1', 'r: 1', 'w: 1']
 const LOST_COPY = [PUT, 'wipe n1', 'restart n1', 'get a timeout=20s']
 const EVENTS = [PUT, 'let a = sent(c0)', PUT, 'let b = sent(c0)']
 const LOAD = ['load start clients=2 rate=20/s timeout=500ms', 'expect acked > 0 within 20s']
-const FROZEN_LOAD = [PUT, 'load start clients=1 rate=20/s timeout=20s', 'sleep n1', 'wait 2s', 'wake n1', 'load stop']
+const FROZEN_LOAD = [PUT, 'load start rate=20/s timeout=1s', 'sleep n1', 'wait 2s', 'wake n1', 'load stop']
 const APPLICATION = {
   front: ['mode: ./service.yaml', 'app: { start: node app.mjs, write: "POST /orders/{id}", read: GET /orders }'],
   needsProcesses: true,
@@ -56,9 +56,13 @@ export const SUBJECTS: Readonly<Record<string, FailingLab>> = {
   lamport: { steps: [...EVENTS, 'let t = lamport($a)', `!expect lamport($b) <= $t ${SOON}`], reason: /lamport\(\$b\) = \d/ },
   offset: { front: THREE, steps: ['clock n2 +55s', `!expect offset(n1, n2) < 1s ${SOON}`], reason: /\) = 5\d{4}/ },
   'due-latency': { steps: [...FROZEN_LOAD, `!expect due-latency(mean) < 50ms ${SOON}`], reason: /due-latency\(mean\) = Infinity/ },
-  'unsent-ops': { steps: [...FROZEN_LOAD, `!expect unsent-ops = 0 ${SOON}`], reason: /unsent-ops = \d\d/ },
+  'unsent-ops': {
+    steps: [...FROZEN_LOAD.with(1, 'load start clients=1 rate=20/s timeout=20s'), `!expect unsent-ops = 0 ${SOON}`],
+    reason: /unsent-ops = \d\d/,
+  },
   served: { steps: ['period frozen', ...FROZEN_LOAD, '!expect served(frozen) >= 99%'], reason: /served\(frozen\) = \d\d?(\.\d+)?%/ },
   'due-ops': { steps: [PUT, 'period one', PUT, '!expect due-ops(one) = 2'], reason: /due-ops\(one\) = 1/ },
+  throughput: { steps: ['period frozen', ...FROZEN_LOAD, '!expect throughput(frozen) > 19/s'], reason: /throughput\(frozen\) = \d/ },
   'read-latency': { steps: [...FROZEN_LOAD, '!expect read-latency(mean) < 50ms'], reason: /\) = Infinity/ },
   'write-latency': { steps: ['link c0 | n1 delay=100ms', PUT, '!expect write-latency(mean) < 100ms'], reason: /\) = \d{3}/ },
   'stale-reads': { front: LONE_REPLICA, steps: [...LOST_COPY, '!expect stale-reads = 0'], reason: /stale-reads = 1/ },

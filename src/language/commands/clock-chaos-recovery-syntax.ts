@@ -1,8 +1,6 @@
-/** Syntax and help of `clock`, `chaos`, `load`, `recover` and `reset`. */
+/** Syntax and help of `clock`, `chaos`, `recover` and `reset`. */
 
-import { MAX_TRANSACTION_KEYS, WHOLE_TRANSACTIONS } from '../../models/transactions.ts'
 import { namesMode } from '../../modes/mode-table.ts'
-import type { Mode } from '../../protocol/mode.ts'
 import {
   BACKGROUND_KINDS,
   CRASH_KINDS,
@@ -15,107 +13,19 @@ import {
 import { CHAOS_FAULTS, type CommandBody, DEFAULT_CHAOS_FAULTS } from '../command-ast.ts'
 import { modesOf } from '../parse-context.ts'
 import type { ArgumentCursor } from '../parser/argument-cursor.ts'
-import { requireKnownZone } from '../parser/node-set-parser.ts'
 import { reject } from '../parser/parse-errors.ts'
 import { allSettings, MAX_NODES, readSetting, requireMode } from '../setting-parser.ts'
 import { whyUnknownAction } from './action-syntax.ts'
 import { type CommandDefinition, type CommandForm, inGroup, plainCommand } from './command-definition.ts'
-import { type ArgSpec, type OptionSpec, TIME_LIMIT_OPTION } from './command-spec.ts'
+import type { ArgSpec } from './command-spec.ts'
 import { diskCommand } from './disk-syntax.ts'
+import { loadCommand } from './load-syntax.ts'
 import { allowedChaosFaults } from './refused-faults.ts'
+import { parseSubcommand } from './subcommands.ts'
 import { optionsBesidesTimeLimit, withTimeLimitOption } from './time-limit-syntax.ts'
-import { isolationOption } from './transaction-syntax.ts'
-
-export const MAX_LOAD_CLIENTS = 64
 
 const NODES: ArgSpec = { kind: 'nodes' }
 const AUTO_OPTIONS = ['kinds', 'with', 'victims', 'failover', 'actions']
-const LOAD_OPERATIONS = ['put', 'get', 'del', 'cas', 'add', 'mul', 'append']
-/** The default operation weights of `load`, filtered by what the mode supports. */
-const DEFAULT_MIX: readonly (readonly [string, number])[] = [
-  ['put', 40],
-  ['get', 50],
-  ['cas', 10],
-]
-
-function defaultMix(mode: Mode): readonly (readonly [string, number])[] {
-  return [
-    ...DEFAULT_MIX.filter(([name]) => mode.operations.includes(name) && mode.load?.mix?.[name] !== 0),
-    ...Object.entries(mode.load?.mix ?? {}).filter(([, weight]) => weight > 0),
-  ]
-}
-
-const ARRIVALS: OptionSpec = {
-  name: 'arrivals',
-  kind: 'choice',
-  choices: ['steady'],
-  help: 'while all clients wait, further ones send up to 10 writes a second',
-}
-
-/** Adapts the help of `load` to a mode whose driver chooses the operations and keys. */
-function withDriverLoad(command: CommandDefinition, clients: number): CommandDefinition {
-  return {
-    ...command,
-    usage: [`load start [clients=${clients}] [rate=200/s] [timeout=3s]`, 'load set rate=50/s', 'load stop'],
-    help: `runs the workload's operations continuously, until you type "load stop"`,
-    examples: ['load start', 'load start clients=10 rate=20/s', 'load set rate=50/s', 'load stop'],
-    options: command.options
-      .filter(({ name }) => ['clients', 'rate', 'timeout', TIME_LIMIT_OPTION].includes(name))
-      .map((option) => (option.name === 'clients' ? { ...option, help: `number of clients; ${clients} by default` } : option)),
-  }
-}
-
-export function withModeLoadMix(command: CommandDefinition, mode: Mode): CommandDefinition {
-  if (mode.load?.clients !== undefined) {
-    const load = withDriverLoad(command, mode.load.clients)
-    return mode.data?.http?.isApplication === true ? { ...load, options: [...load.options, ARRIVALS] } : load
-  }
-  const names = [...new Set([...LOAD_OPERATIONS.filter((name) => mode.operations.includes(name)), ...Object.keys(mode.load?.mix ?? {})])]
-  const shown = defaultMix(mode)
-    .map(([name, weight]) => `${name}:${weight}`)
-    .join(',')
-  const withModeMix = (text: string): string => text.replace('mix=put:40,get:50,cas:10', `mix=${shown}`)
-  const adapted = {
-    ...command,
-    usage: command.usage.map(withModeMix),
-    examples: command.examples.map(withModeMix),
-    options: command.options.map((option) => (option.name === 'mix' ? { ...option, choices: names } : option)),
-  }
-  return mode.data?.transactions === undefined ? adapted : withTransactionLoads(adapted, mode)
-}
-
-function withTransactionLoads(command: CommandDefinition, mode: Mode): CommandDefinition {
-  const hasOnlyTxn = mode.data?.transactions?.hasOnlyTxn === true
-  const offered = hasOnlyTxn ? ['txn'] : WHOLE_TRANSACTIONS
-  const options = command.options.map((option) =>
-    option.name === 'mix' ? { ...option, choices: [...new Set([...(option.choices ?? []), ...offered])], unweighted: offered } : option,
-  )
-  return {
-    ...command,
-    also: `${hasOnlyTxn ? '' : 'mix=pay moves money between accounts (one per key) and reads their total; '}mix=txn reads and appends to lists`,
-    examples: [...command.examples, ...(hasOnlyTxn ? [] : ['load start mix=pay']), 'load start mix=txn isolation=snapshot'],
-    options: [...options, isolationOption(mode)],
-  }
-}
-
-/** Returns the load's options for transactions, or undefined if its mix has none. */
-function parseLoadTransactions(
-  cursor: ArgumentCursor,
-  mix: Readonly<Record<string, number>>,
-  keys: number,
-): { readonly isolation?: string } | undefined {
-  if (cursor.context.mode.data?.transactions === undefined) return undefined
-  const isolation = cursor.text('isolation')
-  const used = WHOLE_TRANSACTIONS.filter((f) => (mix[f] ?? 0) > 0)
-  if (used.length === 0) return isolation === undefined ? undefined : reject('isolation= needs transactions: add mix=pay or mix=txn', 1)
-  if ('first-key' in cursor.options() && used.some((f) => f !== 'txn'))
-    reject('first-key= cannot be used with transfers, which number their own accounts', 1)
-  if (used.some((f) => f !== 'txn') && (keys < 2 || keys > MAX_TRANSACTION_KEYS))
-    reject(`keys= must be 2 to ${MAX_TRANSACTION_KEYS} in a load of transfers, because one transaction reads all accounts`, 1)
-  const unused = ['first-key', 'hot', 'spread'].find((name) => name in cursor.options() && Object.keys(mix).every((f) => f === 'txn'))
-  if (unused !== undefined) reject(`${unused}= cannot be used with mix=txn, which chooses its own keys. Remove the option`, 1)
-  return isolation === undefined ? {} : { isolation }
-}
 
 export const disturbanceCommands: readonly CommandDefinition[] = [
   ...inGroup('clock and disk', [
@@ -181,49 +91,7 @@ export const disturbanceCommands: readonly CommandDefinition[] = [
       },
       'stops chaos after this time',
     ),
-    withTimeLimitOption(
-      {
-        name: 'load',
-        effect: 'load',
-        usage: [
-          'load start [clients=3] [keys=10] [rate=200/s] [mix=put:40,get:50,cas:10] [hot=50%] [spread=zipf] [timeout=3s]',
-          'load set rate=50/s',
-          'load stop',
-        ],
-        help: 'sends requests continuously, with unique values, until you type "load stop"',
-        examples: ['load start', 'load start clients=3 keys=10 rate=200/s mix=put:40,get:50,cas:10', 'load set rate=50/s', 'load stop'],
-        terms: { set: 'changes the rate of the running load. Each client waits for its answer, so a high rate needs many clients' },
-        args: [{ kind: 'word', choices: ['start', 'set', 'stop'] }],
-        subcommandOptions: new Map([
-          ['set', ['rate']],
-          ['stop', []],
-        ]),
-        options: [
-          {
-            name: 'clients',
-            kind: 'count',
-            min: 1,
-            max: MAX_LOAD_CLIENTS,
-            help: 'number of clients; 3 by default, and more if the distances between zones need them',
-          },
-          { name: 'zone', kind: 'text', help: 'the zones in which the clients run, as in eu or eu,us; all zones by default' },
-          { name: 'keys', kind: 'count', min: 1, max: 100_000, help: 'number of keys; 10 by default' },
-          { name: 'first-key', kind: 'count', min: 1, max: 1_000_000, help: 'number of the first key, as in k1; 1 by default' },
-          { name: 'rate', kind: 'ops-rate', help: 'total operations per second, or max; 200/s by default' },
-          { name: 'mix', kind: 'weights', choices: LOAD_OPERATIONS, help: 'how often each operation is sent, relative to the others' },
-          { name: 'hot', kind: 'percent', help: 'share of operations that use the first key, such as k1 or sum1' },
-          {
-            name: 'spread',
-            kind: 'choice',
-            choices: ['even', 'zipf'],
-            help: 'even: all keys are used equally often; zipf: key N is used 1/N as often as the first',
-          },
-          { name: 'timeout', kind: 'duration', min: 1, max: 600_000, help: 'timeout of a request; 3s by default' },
-        ],
-        parse: parseLoad,
-      },
-      'stops the load after this time',
-    ),
+    loadCommand,
   ]),
   ...inGroup('recovery', [
     plainCommand(
@@ -258,17 +126,6 @@ function parseClock(cursor: ArgumentCursor): CommandForm {
 function clockStopWords(cursor: ArgumentCursor): string[] {
   const signed = cursor.line.tokens.filter((token) => token.kind === 'word' && /^[+-]/.test(token.text))
   return ['ok', ...signed.map((token) => (token.kind === 'word' ? token.text : ''))]
-}
-
-function parseSubcommand<W extends string>(cursor: ArgumentCursor, choices: readonly W[]): W {
-  const column = cursor.column
-  const what = cursor.oneOf(choices)
-  const allowed = cursor.spec.subcommandOptions?.get(what)
-  if (allowed !== undefined && Object.keys(cursor.options()).some((name) => !allowed.includes(name))) {
-    const options = allowed.length === 0 ? 'no options' : `only ${allowed.map((name) => `${name}=`).join(', ')}`
-    reject(`${cursor.spec.name} ${what} takes ${options}`, column)
-  }
-  return what
 }
 
 function parseChaos(cursor: ArgumentCursor): CommandBody {
@@ -318,46 +175,6 @@ function parseAutoChaos(cursor: ArgumentCursor, faults: readonly string[]): Comm
   return {
     name: 'chaos',
     change: { kind: 'start', faults: 'auto', ...chosen, ...(failoverMs && { failoverMs }), ...(actions && { actions }) },
-  }
-}
-
-function parseLoad(cursor: ArgumentCursor): CommandForm {
-  const kind = parseSubcommand(cursor, ['start', 'set', 'stop'])
-  if (kind === 'stop') return { name: 'load', change: { kind: 'stop' } }
-  const { mode } = cursor.context
-  if (mode.data?.unsupported?.load !== undefined) reject(mode.data?.unsupported.load, 1)
-  if (kind === 'set') {
-    const ratePerSecond = cursor.number('rate') ?? reject('load set needs a rate, as in "load set rate=50/s"', cursor.column)
-    return { name: 'load', change: { kind, ratePerSecond }, effect: 'setting' }
-  }
-  const unused = ['mix', 'keys', 'first-key', 'hot', 'spread'].find(
-    (name) => mode.load?.hasOwnWorkload === true && name in cursor.options(),
-  )
-  if (unused !== undefined) reject(`${unused}= does not apply: the workload of ${mode.name} chooses the requests`, 1)
-  const keys = cursor.number('keys') ?? 10
-  const firstKey = cursor.number('first-key')
-  const mix = cursor.weights('mix') ?? Object.fromEntries(defaultMix(mode))
-  const transactions = parseLoadTransactions(cursor, mix, keys)
-  const zones = cursor
-    .text('zone')
-    ?.split(',')
-    .map((name) => requireKnownZone(name, 1, cursor.context))
-  return {
-    name: 'load',
-    change: {
-      kind: 'start',
-      clients: cursor.number('clients') ?? null,
-      ...(zones !== undefined && { zones }),
-      keys,
-      ...(firstKey !== undefined && { firstKey }),
-      ratePerSecond: cursor.number('rate') ?? 200,
-      mix,
-      ...(transactions !== undefined && { transactions }),
-      ...(cursor.text('arrivals') === 'steady' && { isSteady: true }),
-      hot: cursor.number('hot') ?? 0,
-      spread: cursor.text('spread') === 'zipf' ? 'zipf' : 'even',
-      timeoutMs: cursor.number('timeout') ?? 3000,
-    },
   }
 }
 

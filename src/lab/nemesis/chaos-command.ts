@@ -1,20 +1,13 @@
-/** Executes `chaos` and `load`, which start and stop background fault injection and the load generator. */
+/** Executes `chaos`, which starts and stops the injection of faults in the background. */
 
-import { appSpecOf } from '../../application/app-spec.ts'
-import { firstUnusedInteger } from '../../history/unused-integer.ts'
 import type { ParsedCommand } from '../../language/command-ast.ts'
 import { allowedChaosFaults } from '../../language/commands/refused-faults.ts'
-import { isClient, isUserClient } from '../../protocol/endpoint-ids.ts'
 import type { AutoFaultOptions, FaultKind } from '../../protocol/mode-chaos.ts'
 import { seededRandom } from '../../protocol/random.ts'
-import { dilationField } from '../../report/dilation.ts'
 import { plural } from '../../util/plural.ts'
-import { formatOpsRate } from '../../util/units.ts'
-import { type Drain, SPARE_INTERVAL_MS } from '../../workload/types.ts'
 import { scheduleChange } from '../context/changes.ts'
 import { clusterSize } from '../context/cluster-roles.ts'
 import { type CommandScope, endingHint } from '../context/command-context.ts'
-import { shortfallSince } from '../exercised/load-shortfall.ts'
 import { type CommandOutcome, fail, ok, Refusal, refused } from '../run/command-outcome.ts'
 import type { Run } from '../run/run.ts'
 import type { ActiveChaos } from '../run/run-interface.ts'
@@ -22,11 +15,6 @@ import { systemLimitsOf } from './auto/system-limits.ts'
 import { type ChaosOptions, isFaultPossible } from './chaos-planner.ts'
 import { type ChaosLineExecutor, type ChaosLoop, ChaosRunner } from './chaos-runner.ts'
 import { injectListedFaults } from './listed-faults.ts'
-import { planLoadClients } from './load-clients.ts'
-import { loadSummary, loadTable } from './load-summary.ts'
-
-/** How long `load stop` waits for a write over HTTP whose own timeout is longer still. */
-const MAX_HTTP_DRAIN_MS = 30_000
 
 export async function executeChaos(
   scope: CommandScope,
@@ -59,7 +47,7 @@ export async function executeChaos(
   return ok(`a fault every ${change.everyMs / 1000} s, each for ${change.holdMs / 1000} s; ${endingHint(scope, 'chaos stop')}`)
 }
 
-function stopCommand(name: 'chaos' | 'load'): ParsedCommand {
+export function stopCommand(name: 'chaos' | 'load'): ParsedCommand {
   return { name, effect: name, change: { kind: 'stop' }, text: `${name} stop`, background: false }
 }
 
@@ -105,80 +93,4 @@ function chaosStopOutcome({ injected, stuck, unconfirmed }: ActiveChaos): Comman
   const except = unconfirmed.length === 0 ? '' : `, but these commands did not succeed: ${[...new Set(unconfirmed)].join('; ')}`
   if (stuck.length === 0) return ok(`${plural(injected, 'fault')} injected and undone${except}`)
   return fail('stuck', `${plural(injected, 'fault')} made, ${stuck.length} not undone: ${stuck.join('; ')}`)
-}
-
-export async function executeLoad(scope: CommandScope, command: Extract<ParsedCommand, { name: 'load' }>): Promise<CommandOutcome> {
-  const { run } = scope
-  const { change } = command
-  if (change.kind === 'stop') return stopLoad(scope)
-  const appRate = run.mode.data?.http?.isApplication === true ? appSpecOf(run.settings)?.ratePerSecond : null
-  const rate = appRate ?? change.ratePerSecond
-  if (change.kind === 'set') {
-    await run.load.setRate(rate)
-    const outcome = ok(`rate=${formatOpsRate(rate)}`)
-    return rate === change.ratePerSecond ? outcome : { ...outcome, note: 'the setting "app-rate" replaces the rate of every load' }
-  }
-  const isDriverLoad = run.mode.load?.clients !== undefined
-  const { transactions, mix } = change
-  const timeoutMs = change.timeoutMs * scope.session.patience
-  const hasAccounts = transactions !== undefined && (mix.pay ?? 0) + (mix.total ?? 0) > 0
-  if (hasAccounts && !run.load.running) {
-    const failure = await (await import('../commands/transactions/load-accounts.ts')).openAccounts(run, change.keys, timeoutMs)
-    if (failure !== null) return failure
-  }
-  const workload = run.mode.data?.http
-  if (workload?.isApplication === true && run.lastFault === null)
-    await (await import('../application/read-probe.ts')).probeBeforeFaults(run, workload)
-  // This many spare clients never run out, since the first one has timed out when the last one sends.
-  const spares = change.isSteady === true ? Math.ceil(timeoutMs / SPARE_INTERVAL_MS) : 0
-  const placed = planLoadClients(run, change, rate, spares)
-  await run.startLoad({
-    ...(transactions !== undefined && { transactions }),
-    ...(isDriverLoad && { firstValue: firstUnusedInteger(run.history.settle()) }),
-    ...placed,
-    keys: change.keys,
-    ...(change.firstKey !== undefined && { firstKey: change.firstKey }),
-    rate,
-    mix,
-    spread: { hot: change.hot, zipf: change.spread === 'zipf' },
-    timeoutMs,
-    seed: String(run.options.seed),
-  })
-  run.dilation?.onLoadStart()
-  watchForSuccess(scope, command.text)
-  const { starts } = run.load
-  scope.timeLimit?.begun.push({ isRunning: () => run.load.running && run.load.starts === starts, stop: stopCommand('load') })
-  const keys = isDriverLoad || run.mode.load?.hasOwnWorkload === true ? '' : ` on ${change.keys} keys`
-  const limit = rate === 0 ? ', with no limit on the rate' : ''
-  const zones = placed.zones === undefined ? '' : ` in ${[...new Set(Object.values(placed.zones))].join(', ')}`
-  return ok(`${placed.clients.length} clients${zones}${keys}${limit}; ${endingHint(scope, 'load stop')}`)
-}
-
-async function stopLoad(scope: CommandScope): Promise<CommandOutcome> {
-  const { run } = scope
-  const isRealTime = run.load.rate === 0
-  const totals = await run.load.stop(drainOf(scope))
-  const shortfall = shortfallSince(run, run.load.schedule.lastStartNs)
-  const outcome = { ...ok(loadSummary(totals, shortfall)), table: loadTable(totals, shortfall) }
-  const { dilation } = dilationField(run.dilation?.totalsSinceLoadStart)
-  return dilation === undefined || isRealTime ? outcome : { ...outcome, note: `in lab time, which ran at ${dilation.pace} of real time` }
-}
-
-/** A write over HTTP that is given up counts as hung, so it first gets its whole timeout. */
-function drainOf({ run, session, signal }: CommandScope): Drain | undefined {
-  if (run.mode.data?.http === undefined) return undefined
-  return { ms: MAX_HTTP_DRAIN_MS * session.patience, signal: AbortSignal.any([signal, run.ending]) }
-}
-
-/** Registers the load that has just started as background work, which succeeds with its first acknowledged operation. */
-function watchForSuccess({ run, session, line }: CommandScope, text: string): void {
-  const progress = session.background.begin({ kind: 'load', text, line })
-  const { starts } = run.load
-  const unlisten = run.history.recorder.listen(({ type, served, client = '' }) => {
-    if (run.load.starts !== starts) return unlisten()
-    if (type === 'invoke' || !isClient(client) || isUserClient(client)) return
-    if (type !== 'ok' && served !== true) return progress.ended({ status: type === 'fail' ? 'fail' : 'unknown' })
-    progress.ended(ok())
-    unlisten()
-  })
 }
