@@ -2,6 +2,7 @@ import { assert } from '../protocol/assert.ts'
 import type { ResultFacts, VersionLineage } from '../protocol/machine.ts'
 import { StringInterner } from '../util/string-interner.ts'
 import type { HistoryEvent } from './event-types.ts'
+import { isLongValue, LongValues } from './long-values.ts'
 
 type EventType = HistoryEvent['type']
 
@@ -18,6 +19,7 @@ const IS_SERVED = 512
 const HAS_ERROR_TEXT = 1024
 const HAS_SHOWN_AS = 2048
 const IS_RETRY = 4096
+const HAS_LONG_VALUE = 8192
 const BLOCK_BITS = 12
 const BLOCK_ROWS = 1 << BLOCK_BITS
 const ROW_BITS = BLOCK_ROWS - 1
@@ -42,6 +44,9 @@ interface EventBlock {
 export class EventColumns implements Iterable<HistoryEvent> {
   readonly #blocks: EventBlock[] = []
   readonly #strings = new StringInterner()
+  readonly #shared = new LongValues()
+  /** The long values by position. The text of such an event has null in their place. */
+  readonly #longValues = new Map<number, unknown>()
   readonly #counts: Record<EventType, number> = { invoke: 0, ok: 0, fail: 0, info: 0 }
   #length = 0
 
@@ -60,8 +65,11 @@ export class EventColumns implements Iterable<HistoryEvent> {
   push(event: HistoryEvent): void {
     const { type, process, time, about, final, was, lineage, facts, txn, errorText } = event
     assert(Number.isInteger(process) && process >= 0 && process <= MAX_UINT32, 'a process has a number of 32 bits')
+    const isLong = isLongValue(event.value)
+    if (isLong) this.#longValues.set(this.#length, this.#shared.share(event.value))
     const kind =
       TYPES.indexOf(type) |
+      (isLong ? HAS_LONG_VALUE : 0) |
       (was === undefined ? 0 : HAS_WAS) |
       (lineage === undefined ? 0 : HAS_LINEAGE) |
       (facts === undefined ? 0 : HAS_FACTS) |
@@ -72,7 +80,7 @@ export class EventColumns implements Iterable<HistoryEvent> {
       (event.retry === true ? IS_RETRY : 0) |
       (final === true ? IS_FINAL : 0) |
       (about === undefined ? 0 : about === 'own' ? ABOUT_OWN : ABOUT_CLUSTER)
-    const text = encodePayload(event)
+    const text = encodePayload(isLong ? { ...event, value: null } : event)
     const row = this.#length & ROW_BITS
     if (row === 0) this.#blocks.push(emptyBlock())
     const block = this.#blocks.at(-1) as EventBlock
@@ -174,6 +182,7 @@ export class EventColumns implements Iterable<HistoryEvent> {
       ...(this.isRetryAt(at) ? { retry: true } : {}),
       ...(this.#has(at, IS_FINAL) ? { final: true } : {}),
       ...decodePayload(text, this.#cell(at, KIND)),
+      ...(this.#has(at, HAS_LONG_VALUE) ? { value: this.#longValues.get(at) } : {}),
     }
   }
 

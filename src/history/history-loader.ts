@@ -3,6 +3,7 @@ import { BadHistory, unreadableHistoryError } from './bad-history-error.ts'
 import { parseEventFields, parseFaultEvent } from './event-parser.ts'
 import type { FaultEvent, HistoryEvent } from './event-types.ts'
 import { decodeHistoryText, lineParser } from './formats/chunk-parser.ts'
+import { isLongValue, LongValues } from './long-values.ts'
 
 export interface LoadedHistory {
   readonly events: readonly HistoryEvent[]
@@ -22,6 +23,7 @@ export async function loadHistory(path: string, bytes = Number.POSITIVE_INFINITY
   const events: HistoryEvent[] = []
   const faults: FaultEvent[] = []
   const lines: number[] = []
+  const longValues = new LongValues()
   const splitter = lineParser(path, (text, line) => {
     if (line > MAX_LINES) throw new BadHistory(line, `more than ${MAX_LINES} lines`, path)
     const entry = parseHistoryLine(text, line, path)
@@ -30,7 +32,7 @@ export async function loadHistory(path: string, bytes = Number.POSITIVE_INFINITY
       faults.push(entry)
       return
     }
-    events.push(entry)
+    events.push(isLongValue(entry.value) ? { ...entry, value: longValues.share(entry.value) } : entry)
     lines.push(line)
   })
   for await (const chunk of decodeHistoryText(readHistoryBytes(path, bytes), path)) splitter.push(chunk)

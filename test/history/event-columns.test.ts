@@ -115,3 +115,17 @@ test('an event uses memory only for its columns and text; the source object is n
   expect(columns.length).toBe(EVENTS)
   expect(used / EVENTS).toBeLessThan(80)
 })
+
+test('a long value takes memory only once, however often it is written and read', () => {
+  const columns = new EventColumns()
+  collectGarbage()
+  const before = process.memoryUsage()
+  for (let at = 0; at < 2_000; at++) {
+    const value = JSON.parse(JSON.stringify(`${at % 10}`.padEnd(50_000, 'x')))
+    columns.push({ process: at, type: 'ok', f: 'get', key: 'k', value, time: at })
+  }
+  collectGarbage()
+  const after = process.memoryUsage()
+  expect(after.heapUsed + after.arrayBuffers - before.heapUsed - before.arrayBuffers).toBeLessThan(10e6)
+  expect(columns.eventAt(1_999).value).toBe('9'.padEnd(50_000, 'x'))
+})
