@@ -25,8 +25,8 @@ import type { Table, TableLayout } from './table.ts'
 import { resultCell, verdictsOf } from './verdict-table.ts'
 
 export const WHOLE_RUN = 'whole run'
-/** Reads and writes get columns of their own if their served shares differ by this much. */
-const MIN_SHARE_GAP = 0.1
+/** Reads and writes get columns of their own if their served shares differ by this much, which chance seldom causes. */
+const MIN_SHARE_GAP = 0.3
 
 /** One configuration in one period. */
 export interface ComparedRow {

@@ -1,7 +1,7 @@
 /** Names the clients and the values of a script as a person would. */
 
 import { withNames } from '../../../language/command-parts.ts'
-import { isClient, isUserClient } from '../../../protocol/endpoint-ids.ts'
+import { endpointOf, isClient, isUserClient } from '../../../protocol/endpoint-ids.ts'
 import type { Mode } from '../../../protocol/mode.ts'
 import { type ZoneLayout, zoneInLayout } from '../../../protocol/zones.ts'
 import { replaceUniqueValues } from '../../../workload/load/unique-values.ts'
@@ -29,7 +29,7 @@ export function withClientNames(script: Script, mode: Mode, layout: ZoneLayout |
   const nameOf = (id: string): string | null => {
     if (!isClient(id)) return id
     if (isUserClient(id)) return id === DEFAULT_CLIENT || senders.includes(id) || (hasActions && !reused.includes(id)) ? id : null
-    if (hasLoad(script)) return Number(id.slice(1)) <= loadSize ? id : null
+    if (hasLoad(script)) return Number(endpointOf(id).slice(1)) <= loadSize ? id : null
     return newNames.get(id) ?? null
   }
   return mapSteps(script, ({ command }) => ({ command: withNames(command, nameOf) }))
