@@ -13,7 +13,7 @@ export const RESERVED_COMMANDS: readonly string[] = `after always at await befor
 
 /** Names that a user's setting may not have: the settings common to all modes, other front matter keys, and command-line flags. */
 export const RESERVED_SETTINGS: readonly string[] =
-  `bug bug-on checks folder help language latencies limit mode nodes plain preset resume seed sync
+  `bug bug-on checks folder help language latencies limit load-rate mode nodes plain preset resume seed sync
   tags theme title version zone-delay zones`.split(/\s+/)
 
 /** The options that the lab gives every operation. */

@@ -214,7 +214,7 @@ describe('completion', () => {
     ['chaos start faults=kill,o', 24, ['one-way']],
     ['at 3s kill fo', 11, ['follower', 'followers']],
     ['load se', 5, ['set']],
-    ['load set ', 9, ['rate=']],
+    ['load set ', 9, ['rate=', 'clients=']],
     ['at 3s ki', 6, ['kill']],
     ['expect ro', 7, ['role(']],
     ['expect role(le', 12, ['leader']],

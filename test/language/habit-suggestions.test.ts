@@ -15,7 +15,6 @@ test.each([
   ['get x from n2', 'get x via=n2'],
   ['put x 1 on n2', 'put x 1 via=n2'],
   ['load 100', 'load start rate=100/s'],
-  ['load 10', 'load start clients=10'],
   ['stop', 'load stop'],
   ['stop n2', 'kill n2'],
   ['timeout n2', 'transfer n2'],

@@ -180,7 +180,9 @@ function loadCommand(round: Round, part: PartLoad): string {
   const isBroker = offersOnly('push', 'take')
   // Transactions take new lists in each load by themselves.
   const firstKey = position === 0 || offersOnly('txn') || isBroker ? '' : ` first-key=${firstKeyOf(position, choices.keys)}`
-  const once = mode.operations.includes('put') && choices.keys === undefined ? ' once=on' : ''
+  const offers = (f: string): boolean => mode.operations.includes(f) && limits.profile.offered?.includes(f) !== false
+  // A lost append stays lost, so only a system without it needs keys that are written once.
+  const once = offers('put') && !offers('append') && choices.keys === undefined ? ' once=on' : ''
   return `${timed} keys=${choices.keys ?? (isBroker ? QUEUES : keys)}${firstKey}${mix === undefined ? '' : ` mix=${mix}`}${once}`
 }
 

@@ -5,17 +5,9 @@ import type { EndpointId } from '../../protocol/machine.ts'
 import type { ClusterInspector, Mode, SubjectSpec } from '../../protocol/mode.ts'
 import { clusterPortOf } from '../run/cluster-inspector.ts'
 import { Refusal } from '../run/command-outcome.ts'
+import type { ValueRange } from '../run/ranges.ts'
 import type { Run } from '../run/run.ts'
 import type { Session } from '../session/session.ts'
-
-export interface ValueRange {
-  readonly low: number
-  readonly high: number
-  /** Why the value is not known exactly, and what to do. */
-  readonly why: string
-  /** Set for a latency whose ends do not differ much. A calm load has such delays too. */
-  readonly isSlight?: boolean
-}
 
 /** One observed value of a fact. A fact about several nodes has one observation per node, and must hold for each. */
 export interface FactObservation {

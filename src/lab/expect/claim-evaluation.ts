@@ -1,5 +1,5 @@
 import type { ClusterInspector } from '../../protocol/mode.ts'
-import type { ValueRange } from '../context/subject-reader.ts'
+import type { ValueRange } from '../run/ranges.ts'
 
 /** `earlier` is as in `FactReader`. */
 export type ClaimEvaluator = (earlier?: ClusterInspector) => Promise<ClaimEvaluation>

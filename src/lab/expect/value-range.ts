@@ -1,8 +1,10 @@
-/** A value that is known only as a range. A claim passes if it holds for the whole range, fails if for none of it, and is otherwise undecided. */
+/** Reads and compares values that are known only as ranges. A claim passes if it holds for the whole range, fails if for none of it, and is otherwise undecided. */
+
 import type { ComparisonOp } from '../../language/command-ast.ts'
 import type { LatencyName } from '../../util/percentile.ts'
 import { plural } from '../../util/plural.ts'
-import type { FactObservation, ValueRange } from '../context/subject-reader.ts'
+import type { FactObservation } from '../context/subject-reader.ts'
+import { differsMuch, type ValueRange } from '../run/ranges.ts'
 import { countOf, latencyRangeMs, minSamplesOf } from './figures/request-statistics.ts'
 import type { Request } from './figures/requests.ts'
 
@@ -10,12 +12,6 @@ export type Reading = Omit<FactObservation, 'of'>
 type Value = FactObservation['value']
 
 export const UNSENT = 'the load could not send every request when it was due. Give it more clients, or a lower rate'
-/** Two latencies differ much if one is this many times the other, and this much longer. */
-const [MUCH_RATIO, MUCH_MS] = [2, 50]
-
-export function differsMuch(lowMs: number, highMs: number): boolean {
-  return highMs >= Math.max(MUCH_RATIO * lowMs, lowMs + MUCH_MS)
-}
 
 export function rangeReading(low: number, high: number, why: string): Reading {
   return low < high ? { value: low, range: { low, high, why } } : { value: low }

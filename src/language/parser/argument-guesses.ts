@@ -31,7 +31,6 @@ const RULES: readonly Rule[] = [
   keyAndValue,
   withoutFillerWords,
   linkSides,
-  loadAmount,
   loadRate,
   missingStart,
   missingOffset,
@@ -245,18 +244,11 @@ function linkSides(command: RefusedCommand): Guess | null {
 }
 
 /** Rewrites `load 10` and `load start 50/s`. */
-function loadAmount(command: RefusedCommand): Guess | null {
-  if (command.spec.name !== 'load') return null
-  const changed = command.args.map((word) => word.replace(/^\d+$/, 'clients=$&').replace(/^\d+\/s$/, 'rate=$&'))
-  return withArgs(command, changed)
-}
-
-/** Rewrites `load 100`, whose number is too large for the clients. */
 function loadRate(command: RefusedCommand): Guess | null {
   if (command.spec.name !== 'load') return null
   return withArgs(
     command,
-    command.args.map((word) => word.replace(/^\d+$/, 'rate=$&/s')),
+    command.args.map((word) => word.replace(/^(\d+)(?:\/s)?$/, 'rate=$1/s')),
   )
 }
 

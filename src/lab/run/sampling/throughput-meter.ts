@@ -6,8 +6,8 @@ import { isServedBy } from '../../../checkers/availability.ts'
 import type { SampleEvent } from '../../../events/event-types.ts'
 import type { HistoryEvent } from '../../../history/event-types.ts'
 import { percentile } from '../../../util/percentile.ts'
-import { differsMuch } from '../../expect/value-range.ts'
 import type { LoadRunner } from '../clients/load-runner.ts'
+import { differsMuch } from '../ranges.ts'
 
 type LoadPort = Pick<LoadRunner, 'rate' | 'schedule'>
 type ThroughputSample = Extract<SampleEvent, { type: 'tempo' }>
