@@ -1,8 +1,10 @@
 /** Availability checkers: a report of how many requests were served after each fault, and a check that all were served in time. */
+
 import { isEarlierWrite } from '../history/earlier-run-writes.ts'
 import type { FaultEvent, HistoryEvent } from '../history/event-types.ts'
 import type { HistoryOperation } from '../history/operation-pairing.ts'
 import { isDataError } from '../protocol/data-errors.ts'
+import { endpointOf } from '../protocol/endpoint-ids.ts'
 import { isAnswered } from './answers.ts'
 import type { Checker, Verdict } from './checker.ts'
 import {
@@ -156,13 +158,13 @@ function clientGrouping(operations: readonly HistoryOperation[], faults: readonl
   const kinds = new Map<string, Set<string>>()
   const kindOf = (client: string) => client.replace(/\d+$/, '')
   for (const { invoke } of operations) {
-    const client = clientNameOf(invoke)
+    const client = endpointOf(clientNameOf(invoke))
     if (named.has(client)) continue
     const members = kinds.get(kindOf(client)) ?? new Set()
     kinds.set(kindOf(client), members.add(client))
   }
   return ({ invoke }) => {
-    const client = clientNameOf(invoke)
+    const client = endpointOf(clientNameOf(invoke))
     const members = kinds.get(kindOf(client))
     return named.has(client) || members === undefined || members.size <= MAX_UNGROUPED_CLIENTS
       ? client

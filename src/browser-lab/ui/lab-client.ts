@@ -203,9 +203,9 @@ export class LabClient {
     const jump = linkedCard === card ? undefined : linkedCard
     const saved: SavedRun = jump === undefined ? stored : { ...stored, isUntouched: true }
     const recording = recordingOf(saved)
-    const catchUp = (recording: Recording): void => {
-      // The saved card is left out, since an edit may have moved it.
-      this.#open({ recording, isShared, jump, catchUp: { stepDigests } }, { ...change, saved, hasCaughtUp: true })
+    // An edit of the lesson may have moved the saved card, so only a replay that differs keeps it.
+    const catchUp = (recording: Recording, place: Pick<SessionRequest, 'card'> = {}): void => {
+      this.#open({ recording, isShared, ...place, jump, catchUp: { stepDigests } }, { ...change, saved, hasCaughtUp: true })
       this.#resuming = { onFailure }
     }
     if (recording === null) onFailure()
@@ -215,7 +215,7 @@ export class LabClient {
     } else if (labDigest !== labDigestOf(recording.setup, this.content)) catchUp(recording)
     else {
       this.#open({ recording, isShared, card, jump }, { ...change, saved })
-      this.#resuming = { onFailure, onDifference: () => catchUp(recording) }
+      this.#resuming = { onFailure, onDifference: () => catchUp(recording, { card }) }
     }
   }
 

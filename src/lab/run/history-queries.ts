@@ -7,7 +7,7 @@ import { type Evidence, NO_EVIDENCE, withObservation } from '../../checkers/evid
 import { isEarlierWrite, isSyntheticAt } from '../../history/earlier-run-writes.ts'
 import type { EventColumns } from '../../history/event-columns.ts'
 import type { HistoryEvent } from '../../history/event-types.ts'
-import { isUserClient } from '../../protocol/endpoint-ids.ts'
+import { endpointOf, isUserClient } from '../../protocol/endpoint-ids.ts'
 import type { Span } from '../../report/stalls.ts'
 import { partitionPoint } from '../../util/binary-search.ts'
 
@@ -39,7 +39,7 @@ export function scanOpenOperations(
 ): number[] {
   const open = new Map<number, number>()
   for (let at = firstIndexSince(history, sinceNs); at < history.length; at++) {
-    if (client !== null && history.clientAt(at) !== client) continue
+    if (!isOfClient(history, at, client)) continue
     const process = history.processAt(at)
     if (history.typeAt(at) !== 'invoke') {
       const invokedAt = open.get(process)
@@ -48,6 +48,11 @@ export function scanOpenOperations(
     } else if (!isSyntheticAt(history, at)) open.set(process, at)
   }
   return [...open.values()]
+}
+
+/** A load's endpoint, such as l1, stands for its further clients too. A null `client` means any. */
+function isOfClient(history: EventColumns, at: number, client: string | null): boolean {
+  return client === null || [history.clientAt(at), endpointOf(history.clientAt(at) ?? '')].includes(client)
 }
 
 /** Returns the value of a counter of operations, such as `acked` or `unserved-ops`. */
@@ -96,7 +101,7 @@ function countCompletions(history: EventColumns, baseline: Baseline, client: str
 /** Whether an operation was invoked at or after `sinceNs`. A null `client` means any client. */
 export function hasInvocation(history: EventColumns, sinceNs: number, client: string | null): boolean {
   for (let at = firstIndexSince(history, sinceNs); at < history.length; at++)
-    if (history.typeAt(at) === 'invoke' && !isSyntheticAt(history, at) && (client === null || history.clientAt(at) === client)) return true
+    if (history.typeAt(at) === 'invoke' && !isSyntheticAt(history, at) && isOfClient(history, at, client)) return true
   return false
 }
 

@@ -26,8 +26,8 @@ export function availabilityLab(design: Design, fault: Fault, timeout: string): 
     'mark',
     `wait ${FAULTY_REQUESTS / rate}s`,
     'load stop',
-    'expect unserved-ops = 0',
     'expect unsent-ops = 0',
+    'expect unserved-ops = 0',
     'let faulty = latency(p99)',
     'expect ratio($faulty, $calm) < 2',
   ]

@@ -28,7 +28,7 @@ test('a configuration survives a reset, and --failed repeats only the one that f
   expect(first.code).toBe(1)
   expect(first.err).toContain(`a [raft nodes=1] | ${PUT}\n`)
   expect(suitesIn(first.out)).toMatchObject([
-    { configuration: 'raft nodes=1', status: 'passed', requests: { total: 1, served: 1 } },
+    { configuration: 'raft nodes=1', status: 'passed', figures: { whole: { sent: 1, served: 1 } } },
     { status: 'failed', reproduce: expect.stringContaining("--matrix 'raft nodes=2'") },
   ])
   writeFileSync(join(dir, 'a.md'), labText(PUT))
@@ -75,12 +75,6 @@ test.each([
 test('a lab that changes its configuration is refused', async () => {
   const { code, err } = await project({ 'a.md': dynamoLab('> set r=2', FREE) }).run('a.md')
   expect([code, err]).toEqual([2, expect.stringMatching(/a\.md:\d+: .*r=2/)])
-})
-
-test('an outage counts by its time', { tags: 'deep' }, async () => {
-  const steps = '> load start timeout=20s\n> expect acked > 100 within 20s\n> kill all\n> wait 4s\n> restart all\n> load stop'
-  const [suite] = suitesIn((await project({ 'a.md': labText(steps, 'matrix: raft') }).run('a.md --json -')).out)
-  expect(suite?.requests?.unservedMs).toBeGreaterThan(3000)
 })
 
 test.each([

@@ -184,15 +184,20 @@ function outputs({ lab, suite, junit, table, events, history, checkExitCode }: L
   const verdict = CHECK_VERDICTS[checkExitCode ?? -1]
   const ofClients = history.filter(({ client }) => client !== undefined && !FINAL_READER.test(client))
   const count = (type: string): number => ofClients.filter((event) => event.type === type).length
-  const served = count('ok') + ofClients.filter(({ type, error }) => type === 'fail' && DATA_ERRORS.includes(error ?? '')).length
+  const isAnswer = ({ type, error }) => type === 'ok' || (type === 'fail' && DATA_ERRORS.includes(error ?? ''))
+  const sentAt = new Map()
+  const inTime = ofClients.filter((event) => {
+    if (event.type === 'invoke') sentAt.set(event.process, event.time)
+    return isAnswer(event) && event.time - sentAt.get(event.process) <= 1e9
+  }).length
   const conflicts = ofClients.filter(({ type, error }) => type === 'fail' && (error === 'differs' || error === 'conflict')).length
   const rows = events.findLast((event) => event.type === 'verdicts')?.rows ?? []
   const header = summariseVerdicts({ verdicts: rows.filter(({ check }) => check === 'linearizable'), invariants: [] }).state
   const testCases = junit?.children.filter(({ name }) => name === 'testcase') ?? []
   const failedTests = testCases.filter(({ children }) => children.length > 0).map(({ attributes }) => attributes.name)
   const isPromised = lab.plan.mode === 'raft'
-  const { due, sent, served: servedInFigures, staleReads } = suite.figures.whole
-  const servedCell = due === null ? `${served}/${sent} sent` : `${Math.floor((1000 * served) / due) / 10}% of ${due}`
+  const { due, sent, served, undecided, staleReads } = suite.figures.whole
+  const servedCell = due === null ? `${served}/${sent} sent` : `${Math.floor((1000 * (served + undecided)) / due) / 10}% of ${due}`
   return differences({
     'the header': [{ broken: 'invalid', whole: 'valid' }[header as string] ?? 'unknown', verdict],
     'the verdict in JSON': [suite.historyVerdicts?.find(({ name }) => name === 'linearizable')?.verdict, verdict],
@@ -200,14 +205,15 @@ function outputs({ lab, suite, junit, table, events, history, checkExitCode }: L
       suite.operations,
       { ok: count('ok'), fail: count('fail'), info: count('info'), ...(conflicts > 0 && { conflicts }) },
     ],
-    'the requests in JSON': [`${suite.requests?.served}/${suite.requests?.total}`, `${served}/${count('invoke')}`],
-    'the figures in JSON': [`${servedInFigures}/${sent}`, `${served}/${count('invoke')}`],
+    'the sent requests in JSON': [sent, count('invoke')],
+    // The upper end of the range counts from the sending, and takes each unsent request for served.
+    'the served requests in JSON': [served + undecided, inTime + (due ?? sent) - sent],
     'no more sent than due': [sent <= (due ?? sent), true],
     'no stale read in a linearizable history': [verdict === 'valid' && staleReads?.atLeast > 0, false],
     'the result in the table': [table.includes(` ${suite.status}`), true],
     'the verdict in the table': [/(?<!not) linearizable(?! unknown)/.test(table), verdict === 'valid'],
     'the violation in the table': [table.includes('not linearizable'), verdict === 'invalid'],
-    'the requests in the table': [table.includes(` ${servedCell}`), sent > 0],
+    'the requests in the table': [table.includes(servedCell), sent > 0],
     'the number of tests in JUnit': [testCases.length, suite.cases.length + suite.checks.length],
     'the pass in JUnit': [failedTests.length === 0, suite.status === 'passed'],
     'the violation in JUnit': [failedTests.includes('check linearizable'), isPromised && verdict !== 'valid'],

@@ -8,6 +8,9 @@ import { ROOT, runBuilt } from '../built-cli-runner.ts'
 /** At its first rate the load sends nothing in time, so the answers show that the rate has changed. */
 const LOAD = ['expect healthy within 30s', 'load start rate=0.01/s', 'load set rate=200/s', 'expect acked >= 10 within 30s', 'load stop']
 
+/** Bitcoin's checks need a block, and three clients get ten answers only after they have waited for one. */
+const loadOf = (mode: string) => (mode === 'bitcoin' ? LOAD.with(1, 'load start rate=0.01/s clients=3') : LOAD)
+
 const REGISTER = join(ROOT, 'examples/register.ts')
 /** In the other modes n2 crashes, since the crash of an asynchronous primary may rightly lose writes. */
 const SINGLE_SERVER = ['nfs', REGISTER]
@@ -18,7 +21,7 @@ const FLAGS = {
 }
 
 async function servesAndRecovers(mode: string, flags = []) {
-  const script = [...LOAD, `kill ${SINGLE_SERVER.includes(mode) ? 'n1' : 'n2'}`, 'recover', 'check']
+  const script = [...loadOf(mode), `kill ${SINGLE_SERVER.includes(mode) ? 'n1' : 'n2'}`, 'recover', 'check']
   const { code, out, err } = await runBuilt(['--mode', mode, '--seed', '1', ...flags], script.join('\n'))
   expect(code, out + err).toBe(0)
   expect(out).toMatch(/^ok killed n\d/m)

@@ -32,6 +32,8 @@ export class LoadRunner {
   #ending: Promise<LoadReport> | null = null
   #starts = 0
   #rate = 0
+  /** The number of clients that `load set` has chosen for the running load. */
+  #clientCount: number | undefined
 
   /** `nextEpoch` must return a number that no earlier load on this cluster has used. */
   constructor(
@@ -73,6 +75,7 @@ export class LoadRunner {
     if (this.#active !== null) throw new Refusal('a load is already running. Type "load stop" to end it')
     this.#starts++
     this.#rate = plan.rate
+    this.#clientCount = undefined
     this.#active = this.#start(plan)
     try {
       await this.#active
@@ -83,9 +86,9 @@ export class LoadRunner {
     }
   }
 
-  /** The endpoints of the running load; none without a load. */
+  /** The endpoints that the running load uses; none without a load. */
   async clients(): Promise<readonly EndpointId[]> {
-    return (await this.#active)?.clients ?? []
+    return (await this.#active)?.clients.slice(0, this.#clientCount) ?? []
   }
 
   /** Tells each load client which nodes it may contact; null means all. */
@@ -103,6 +106,7 @@ export class LoadRunner {
     const active = await this.#active
     if (active === null || this.#ending !== null) throw new Refusal('no load is running. Type "load start" first')
     this.#rate = change.rate ?? this.#rate
+    this.#clientCount = change.clients ?? this.#clientCount
     active.load.change(change)
   }
 

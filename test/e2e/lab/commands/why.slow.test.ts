@@ -70,7 +70,7 @@ describe('a request', () => {
   it('of the load is found as the slowest or the latest failed one', async () => {
     const slowest = await answerAfter('raft', 'put a 1; load start rate=50/s; wait 500ms; kill leader; wait 3s; why slowest')
     expect(slowest.facts).toMatchObject({ reason: 'answered', gaps: '' })
-    expect(slowest.value).toMatch(/ by l\d .*down \(kill\)/s)
+    expect(slowest.value).toMatch(/ by l\d+ .*down \(kill\)/s)
     const failed = await answerAfter('raft', 'put a 1; load start timeout=300ms; kill all; wait 1s; why failed')
     expect(failed.facts).toEqual({ reason: 'not-delivered', fates: 'down', gaps: '' })
   })

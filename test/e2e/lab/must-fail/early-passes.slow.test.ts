@@ -15,7 +15,9 @@ function expectNoPass(suite): void {
   const { status, cases, warnings = [] } = suite
   const failed = cases.flatMap(({ commands }) => commands).filter(({ passed }) => !passed)
   const reasons = reasonsOf(suite).join('\n')
-  if (failed.length > 0) expect([status, failed[0].command], reasons).toEqual(['failed', expect.stringMatching(/^expect /)])
+  // A latency that leaves out the requests of an outage is a range, which decides no such claim.
+  const wanted = failed[0]?.command.startsWith('expect latency') ? 'unknown' : 'failed'
+  if (failed.length > 0) expect([status, failed[0].command], reasons).toEqual([wanted, expect.stringMatching(/^expect /)])
   else expect([status, warnings.length > 0], reasons).toEqual(['unknown', true])
 }
 

@@ -27,7 +27,7 @@ beforeEach(async () => {
   for (const id of ['n1', ...CLIENTS]) {
     ports[id] = await relay.open(id)
     relay.attach(id, socketOf(id).port)
-    socketOf(id).listen(ports[id], {
+    socketOf(id).listen(ports[id], id, {
       receive: (from, bytes) => received.push(`${idOf(from)}>${id} ${Buffer.from(bytes).toString().trim()}`),
       isVirtualPort: (port) => idOf(port) !== undefined,
       fail: (error) => received.push(error.message),
@@ -88,7 +88,7 @@ async function reopenNodeWithSmallBuffer() {
 it("with small socket buffers, a datagram for a node goes to that node's virtual port", async () => {
   await reopenNodeWithSmallBuffer()
   const [own, other] = await Promise.all([openPeer(), openPeer()])
-  node.listen(own.port, null)
+  node.listen(own.port, 'n1', null)
   node.schedule(() => {
     node.send(own.port, other.port, Buffer.from('for a node'), true)
     node.send(own.port, ports.l1, Buffer.from('for a client'))
@@ -100,7 +100,7 @@ it("with small socket buffers, a datagram for a node goes to that node's virtual
 
 it('a burst that the rate limit spreads out arrives whole and in order', async () => {
   await reopenNodeWithSmallBuffer()
-  node.listen(ports.n1, null)
+  node.listen(ports.n1, 'n1', null)
   relay.attach('n1', node.port)
   // The 40 large datagrams exceed the limit on one burst, but fit Linux's default buffer even if this thread stalls.
   const texts = Array.from({ length: 60 }, (_, i) => `${i}`.padEnd(i % 3 === 0 ? 10 : 7_000))
