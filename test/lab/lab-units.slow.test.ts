@@ -6,11 +6,9 @@ import { expect, test, vi } from 'vitest'
 import type { HistoryEvent } from '../../src/history/event-types.ts'
 import { pairOperations } from '../../src/history/operation-pairing.ts'
 import { labContext } from '../../src/lab/context/lab-file-context.ts'
-import { waitsSince } from '../../src/lab/expect/latency-statistics.ts'
 import { type ChaosOptions, ChaosPlanner } from '../../src/lab/nemesis/chaos-planner.ts'
 import { checkInThread } from '../../src/lab/run/checking/checker-thread.ts'
-import { LoadSchedule } from '../../src/lab/run/clients/load-schedule.ts'
-import { countOperations, newestKeys, newestOperations } from '../../src/lab/run/history-queries.ts'
+import { countOperations, newestKeys, newestOperations, scanOperations } from '../../src/lab/run/history-queries.ts'
 import { makeRunFolder, releaseRunFolder } from '../../src/lab/run/recording/run-folder.ts'
 import { CHAOS_FAULTS } from '../../src/language/command-ast.ts'
 import { parseLab } from '../../src/language/lab-file/lab-file-parser.ts'
@@ -40,7 +38,13 @@ function history(operations: number, clients = 10): HistoryEvent[] {
   return events
 }
 
-const latenciesNs = (history, sinceNs) => waitsSince(history, new LoadSchedule(), sinceNs, false).map(({ fromNs, toNs }) => toNs - fromNs)
+function latenciesNs(events, sinceNs) {
+  const latencies: number[] = []
+  scanOperations(events, sinceNs, null, (at, fromNs) => {
+    if (events.typeAt(at) === 'ok') latencies.push(events.timeAt(at) - fromNs)
+  })
+  return latencies
+}
 
 test('outcome counts without pairing match counts of paired operations, for any start time and client', () => {
   const events = history(60, 3).slice(0, -1)
