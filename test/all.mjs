@@ -13,8 +13,10 @@ import { kindOf, SMOKE_FOLDER, testFiles } from './harness/tiers.mjs'
 const QUICK_PARTS = ['types', 'lint', 'unit', 'e2e']
 const QUICK = { SPLITBRAIN_QUICK: '1' }
 const DEEP = { SPLITBRAIN_DEEP: '1' }
-/** CI leaves out these labs, which repeat the faults of shorter ones for minutes. */
-const LONG_SOAKS = ['labs/soak/long.md', 'labs/dynamo/soak.md']
+/** CI leaves these labs to the deep round. They have the most requests, and shorter labs have their faults and claims. */
+const LONG_LABS = ['soak/long', 'dynamo/soak', 'dynamo/zones', 'dynamo/table-2', 'dynamo/staleness', 'dynamo/trade-off'].map(
+  (name) => `labs/${name}.md`,
+)
 const ONE_FILE = 'For one file, use: npm run test:one -- FILE'
 /** Lines for the summary, such as the command that repeats this round. */
 const notes = []
@@ -60,7 +62,7 @@ function commonParts(files, env) {
     unit: () => vitest('unit', ofKind('unit', files), env),
     e2e: () => vitest('e2e', ofKind('e2e', files), env),
     macos: () => vitest('macos', [smokeTests], { ...(flags.full ? env : QUICK), ...imitation }),
-    simulated: () => labs('simulated', ['labs'], ['--simulated', ...(flags.full ? [] : LONG_SOAKS.flatMap((lab) => ['--exclude', lab]))]),
+    simulated: () => labs('simulated', ['labs'], ['--simulated', ...(flags.full ? [] : LONG_LABS.flatMap((lab) => ['--exclude', lab]))]),
   }
 }
 

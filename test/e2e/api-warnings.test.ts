@@ -79,7 +79,7 @@ test('a refused fault costs the verdict, and the start of a cluster breaks no ru
   expect(printed).toEqual(['refused', 'ok', 'refused', ['unknown', ['refused-command', 'fault-never-struck']]])
 })
 
-test('a lab that follows a Maelstrom lab gets no warning from Node', async () => {
+test('a lab that follows a Maelstrom lab gets no warning from Node', { tags: 'deep' }, async () => {
   const settings = { workload: 'broadcast', bin: join(ROOT, 'examples', 'maelstrom', 'broadcast.mjs') }
   const result = await runProgram(`
     for (const value of [1, 2]) {

@@ -68,7 +68,7 @@ export default p.define({
     expect(await cli('join shy.json')).toMatchObject({ code: 4, out: expect.stringContaining('has no verdict') })
   })
 
-  test('has no verdict if the workload throws only in guided runs, and join agrees', async () => {
+  test('has no verdict if the workload throws only in guided runs, and join agrees', { tags: 'deep' }, async () => {
     // Only guided runs put a 0 before the number in `unique`.
     const rare = `const node = p.role({}, { request: (me, op) => me.ok(op) })
 function workload({ unique }) { if (unique.endsWith('-02')) throw new Error('rare'); return { f: 'ask' } }

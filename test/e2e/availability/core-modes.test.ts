@@ -1,4 +1,4 @@
-/** Holds Raft and Dynamo to `fault-table.ts`. A plain `npm test` runs three of the rows, and CI a fifth, with the short timeout. */
+/** Holds Raft and Dynamo to `fault-table.ts`. A plain `npm test` runs three of the rows, and CI every eighth, with the short timeout. */
 
 import { describe, expect, test } from 'vitest'
 import { deepOnly, sampled } from '../../depth.ts'
@@ -14,7 +14,7 @@ if (quickOr(true, false)) {
 } else
   for (const design of CORE_DESIGNS) {
     const [shortTimeout, longTimeout] = timeoutsOf(design)
-    describeAvailability(design, sampled(5, hiddenFaults(design)), [shortTimeout])
+    describeAvailability(design, sampled(8, hiddenFaults(design)), [shortTimeout])
     describeAvailability(design, deepOnly(...hiddenFaults(design)), [longTimeout])
   }
 

@@ -51,7 +51,7 @@ describe.runIf(process.platform === 'linux')('a service', LONG, () => {
 describe("Maelstrom's nodes", LONG, () => {
   const NODES = `--mode maelstrom --bin ${join(ROOT, 'test/fixtures/maelstrom-nodes/lin-kv.mjs')} --nodes 3 --length 2s --seed 1`
 
-  test('fail if each keeps its own store', async () => {
+  test('fail if each keeps its own store', { tags: 'deep' }, async () => {
     const { code, err, violated, coverage } = await chaos(`${NODES} --rounds 1 --set args=local-store`)
     expect([code, violated, coverage.onRequest], err).toEqual([1, ['workload'], ['kill', 'dup']])
   })

@@ -71,7 +71,7 @@ describe('a finding', LONG, () => {
     expect((await runBuilt(['run', join(one.search.folder, 'run.schedule')], '', one.dir)).code).toBe(1)
   })
 
-  test('survives join, where each part has searched other seeds', async () => {
+  test('survives join, where each part has searched other seeds', { tags: 'deep' }, async () => {
     const dir = freshFolder()
     for (const part of [1, 2]) await chaos(`--set bug=forget-vote --seed 1 --rounds 0 --shard ${part}/2 --report part${part}`, dir)
     const { code } = await runBuilt(['join', 'part1', 'part2', '--report', 'all'], '', dir)
@@ -91,10 +91,14 @@ describe('a search without a finding', LONG, () => {
     expect(search.search.guidedRuns).toBeGreaterThan(0)
   })
 
-  test.each(['sync=never', 'election=2s-4s'])('is skipped if it cannot keep %s, and so does not pass', async (setting) => {
-    const { code, search } = await chaos(`--set bug=forget-vote --set ${setting} --seed 1 --rounds 0`)
-    expect([code, search.status, search.skipped]).toEqual([3, 'skipped', expect.stringContaining(setting.split('=')[0])])
-  })
+  test.each(['sync=never', 'election=2s-4s'])(
+    'is skipped if it cannot keep %s, and so does not pass',
+    { tags: 'deep' },
+    async (setting) => {
+      const { code, search } = await chaos(`--set bug=forget-vote --set ${setting} --seed 1 --rounds 0`)
+      expect([code, search.status, search.skipped]).toEqual([3, 'skipped', expect.stringContaining(setting.split('=')[0])])
+    },
+  )
 
   test('has no verdict if the simulator cannot run the code', { tags: 'deep' }, async () => {
     const dir = freshFolder()

@@ -53,7 +53,7 @@ test('a badge that always says "healthy" violates all three rules of the health'
   expect([run, { ...run, events }].map(propertiesViolatedBy)).toEqual([[], rules])
 })
 
-test('a claim that passes just after the change that makes it false violates earlyClaim', { timeout: LIMIT_MS }, async () => {
+test('a claim that passes just after the change that makes it false violates earlyClaim', { tags: 'deep', timeout: LIMIT_MS }, async () => {
   const earlyClaim = { change: 'disk n3 full', claim: 'not degraded' }
   const [run] = await runLabs([writeLab('false-claim', { ...EMPTY, earlyClaim, isClaimOnly: true })])
   const { before, early } = run.lab.lines.claims
@@ -62,7 +62,7 @@ test('a claim that passes just after the change that makes it false violates ear
   expect([run, premature].map(propertiesViolatedBy)).toEqual([[], ['earlyClaim']])
 })
 
-test('a health that stays "degraded" while all writes fail violates badge', { timeout: LIMIT_MS }, async () => {
+test('a health that stays "degraded" while all writes fail violates badge', { tags: 'deep', timeout: LIMIT_MS }, async () => {
   const plan = FOUND['appends fail only once the chunks have been copied to a server that is cut off']
   const [run] = await runLabs([writeLab('stuck-badge', { ...EMPTY, ...plan })])
   const stuck = { ...run, events: run.events.filter(({ type, state }) => type !== 'health' || state !== 'unhealthy') }

@@ -124,7 +124,7 @@ test('a limit on failures does not pass over a request that began late in its wa
   expect([code, suite.cases[0].commands.at(-1).passed]).toEqual([1, false])
 })
 
-test('"healthy" waits for the load after a setting has changed', async () => {
+test('"healthy" waits for the load after a setting has changed', { tags: 'deep' }, async () => {
   const { code } = await run('mode: jobs, checks: none', 'load start rate=20/s; wait 1s; set work=10s; expect healthy')
   expect(code).toBe(1)
 })

@@ -76,12 +76,12 @@ it.each(['raft', ...deepOnly('dynamo', 'primary', 'sharded')])('a healthy load i
   expect(reasons).toEqual([])
 })
 
-it('a Dynamo node records no reason for a health probe that was forwarded to it', async () => {
+it('a Dynamo node records no reason for a health probe that was forwarded to it', { tags: 'deep' }, async () => {
   const { reasons } = await reasonsAfter('dynamo nodes=5 coordination=server', 'kill n1 n2 n3 n4; wait 3s')
   expect(reasons).toEqual([])
 })
 
-it('a Dynamo node with a fast clock gives up early, and says whose clock counts', async () => {
+it('a Dynamo node with a fast clock gives up early, and says whose clock counts', { tags: 'deep' }, async () => {
   await withRun({ mode: 'dynamo', settings: { nodes: '3' } }, async (run) => {
     for (const line of ['put a 1', 'clock n1 drift=100%', 'link n1 | n2 n3 delay=100ms', 'put a 2 via=n1']) await give(run, line)
     const reason = { code: 'no-quorum', rule: expect.stringContaining('own clock'), setting: 'detector-timeout=300ms' }
@@ -89,7 +89,7 @@ it('a Dynamo node with a fast clock gives up early, and says whose clock counts'
   })
 })
 
-it('a commit that is aborted before its timeout says when it ended', async () => {
+it('a commit that is aborted before its timeout says when it ended', { tags: 'deep' }, async () => {
   const { answer } = await reasonsAfter('sharded', `${ACROSS_GROUPS}; cut n1 n2 n3 | n4 n5 n6; ${ACROSS_GROUPS}`)
   expect(answer).toMatchObject({ status: 'fail', code: 'timeout', text: expect.stringMatching(/after 2\.5\d*s/) })
 })

@@ -85,7 +85,7 @@ describe.each([['raft', RAFT], ...deepOnly(['dynamo', ['--mode', 'dynamo', '--no
     expect(notes).not.toMatch(UNKNOWN)
   })
 
-  it('finds the loss of keys that also have unrecorded puts', async () => {
+  it('finds the loss of keys that also have unrecorded puts', { tags: 'deep' }, async () => {
     const dir = freshFolder()
     const session = await startSession(dir, flags)
     await session.type('put a 2', 'put b 2')
@@ -145,7 +145,7 @@ describe('after a killed run that has no list of its last writes, in a mode that
     return runBuilt(['--resume', 'latest'], input, dir)
   }
 
-  it('an unrecorded value leaves the check unknown', async () => {
+  it('an unrecorded value leaves the check unknown', { tags: 'deep' }, async () => {
     const { out } = await checkAfterResume(['get c'])
     expect(out).toContain('linearizable: unknown')
   })

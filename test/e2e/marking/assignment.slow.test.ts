@@ -85,7 +85,7 @@ it("records a lesson's first answers, and gives no mark for a link that it canno
   expect(code).toBe(3)
 })
 
-it('gives no point for a run that waits at a task of the last step', async () => {
+it('gives no point for a run that waits at a task of the last step', { tags: 'deep' }, async () => {
   const lesson = keyText(fence('lab', '> put a 1', '> # you: Read it.', '> get a'), 'title: A lesson')
   const dir = papers({ 'read.md': lesson, 'ada.txt': await linkOfPlay([], lesson) })
   const { out } = await runBuilt('mark ada.txt --key read.md --csv -'.split(' '), '', dir)

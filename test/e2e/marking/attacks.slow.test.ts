@@ -177,7 +177,7 @@ it('gives no points for an undecided goal', { tags: 'deep' }, async () => {
 
 const ENDLESS = [...WIN, 'reset', ...Array(29).fill('heal'), ...Array(900).fill(['heal', 'undo']).flat(), 'reset', ...SOLVED]
 
-it('stops at the limit on the work, and keeps what was won before', async () => {
+it('stops at the limit on the work, and keeps what was won before', { tags: 'deep' }, async () => {
   const baseDir = classOf({})
   const { source } = readAnswerKey(join(baseDir, 'level.md'))
   // The five moves alone are within the limit, so the undos must count too.

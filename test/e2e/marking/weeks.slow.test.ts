@@ -61,6 +61,7 @@ describe('labs without a key in this run', () => {
 
 test.each([['copied-row', 'one-key', 'safe', '4'], ...deepOnly(['by-mail', 'two-keys', 'hatch', '9'])])(
   "the teacher's row counts in %s, and the excess is named",
+  { tags: 'deep' },
   async (name, keys, lab, total) => {
     const { mark, totals } = week(name)
     const { warnings } = await mark(`--key ${keys}`)

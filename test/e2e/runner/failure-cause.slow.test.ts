@@ -72,7 +72,7 @@ for (const [front, steps, choice, fault] of [
 }
 
 const broken = lab('mode: dynamo; w: 3', `always unserved-ops = 0; ${OUTAGE}; reset`)
-it('explains a broken rule with its line, in the terminal, JUnit and the report, even after a reset', async () => {
+it('explains a broken rule with its line, in the terminal, JUnit and the report, even after a reset', { tags: 'deep' }, async () => {
   const suite = await broken()
   const [{ cause, line }] = suite.checks
   expect([line, cause.choice, cause.errors[0].code]).toEqual([8, 'typical', 'no-quorum'])
@@ -102,7 +102,7 @@ for (const [front, steps, name, choice] of [
 }
 
 const checked = lab('mode: dynamo; w: 3', `${OUTAGE}; check available`)
-it('explains a request for the command that checks availability', async () => {
+it('explains a request for the command that checks availability', { tags: 'deep' }, async () => {
   const [block] = (await checked()).cases
   expect([block.status, block.cause?.choice]).toEqual(['failed', 'typical'])
 })

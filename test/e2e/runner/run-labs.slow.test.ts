@@ -121,7 +121,7 @@ test('the time limit covers only the blocks: settling afterwards may take longer
   expect(exitOfRun(ran.run)).toBe(0)
 })
 
-test('ctrl-C also aborts the final checks', async () => {
+test('ctrl-C also aborts the final checks', { tags: 'deep' }, async () => {
   const controller = new AbortController()
   const steps = [PUT, '> always failed = 0 within 5m', '> kill n1']
   const ran = await run({ 'a.md': labText(block('Nobody restarts it', steps), 'checks: none') }, {}, controller.signal, ({ type }) => {

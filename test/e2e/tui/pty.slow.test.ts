@@ -117,7 +117,7 @@ describe('the prompt on a real terminal', () => {
     expect(cells.all().join('\n')).not.toContain('    at ')
   })
 
-  it('a lab that fails to open restores the terminal and prints one line', async () => {
+  it('a lab that fails to open restores the terminal and prints one line', { tags: 'deep' }, async () => {
     const { cells, sees, settings } = start('refused')
     await sees('left 3')
     expect(settings('after')).toBe(settings('before'))

@@ -46,9 +46,9 @@ it('replays a seed in which a node crashes with inputs that wait for its next st
 })
 
 describe.each(PROTOCOLS)('%s', (file) => {
-  // In CI, every third protocol takes the next kind.
+  // In CI, every sixth protocol takes the next kind.
   const remainders = Object.values(KINDS)
-  const turn = PROTOCOLS.indexOf(file) / 3
+  const turn = PROTOCOLS.indexOf(file) / 6
   if (Number.isInteger(turn)) it('replays a seed of one kind', () => check(file, [remainders[turn % remainders.length]], 1))
   it('replays many seeds of each kind', { tags: 'deep' }, () => check(file, remainders, 5))
 })

@@ -80,7 +80,7 @@ describeWith('postgres', 'an application with PostgreSQL', () =>
       expect([code, suiteIn(dir).cases[0].status], out).toEqual([4, 'passed'])
     })
 
-    it.each(['SIGINT', 'SIGKILL'] as const)('leaves no server after %s', DEEP, async (signal) => {
+    it.each(['SIGINT', 'SIGKILL'] as const)('leaves no server after %s', { ...DEEP, tags: 'deep' }, async (signal) => {
       const dir = folderWith('redis', BY_KEY, [`> ${NOTE_PID.postgres}`, '> exec touch noted', '> wait 10m'])
       const lab = start(process.execPath, [COMMAND, ...ARGS], { cwd: dir })
       await eventually(() => expect(existsSync(join(dir, 'noted'))).toBe(true))

@@ -46,7 +46,7 @@ describeWith('redis', 'a read that has not recovered', () => {
       expect(outcome, out).toEqual(FAILS)
     })
 
-  it.concurrent('is told apart if it hangs', DEEP, async (context) => {
+  it.concurrent('is told apart if it hangs', { ...DEEP, tags: 'deep' }, async (context) => {
     const { out, outcome } = await runLab(context, { READER: 'hangs' }, RESTART)
     expect(outcome, out).toEqual({ ...FAILS, causes: ['read-hangs'] })
   })
@@ -63,12 +63,12 @@ describeWith('redis', 'a read is not blamed', () => {
     expect(outcome, out).toEqual(PASSES)
   })
 
-  it.concurrent('if it needs some seconds at one of two copies', DEEP, async (context) => {
+  it.concurrent('if it needs some seconds at one of two copies', { ...DEEP, tags: 'deep' }, async (context) => {
     const { out, outcome } = await runLab(context, { READER: 'reconnects-late', ONE_COPY: '1' }, RESTART, { copies: 2 })
     expect(outcome, out).toEqual(PASSES)
   })
 
-  it.concurrent('if the database is down when the lab file restarts the application', DEEP, async (context) => {
+  it.concurrent('if the database is down when the lab file restarts the application', { ...DEEP, tags: 'deep' }, async (context) => {
     const steps = [...LOAD, 'load stop', 'kill n1', 'restart apps as=deployment', 'restart n1', ...LOAD]
     const { out, outcome } = await runLab(context, { READER: 'reconnects' }, steps)
     expect(outcome, out).toEqual(PASSES)

@@ -33,12 +33,12 @@ for (const mode of ['redis', 'postgres'])
         expect([code, causes], out).toEqual([4, ['unused-database']])
       })
 
-    it('passes if it stores encoded batches', DEEP, async () => {
+    it('passes if it stores encoded batches', { ...DEEP, tags: 'deep' }, async () => {
       const { code, out } = await runLab(mode, { USE: 'batches' }, LOAD, { within: '10s' })
       expect(code, out).toBe(0)
     })
 
-    it('passes with a cached list, although the lab checks its work between writes', DEEP, async () => {
+    it('passes with a cached list, although the lab checks its work between writes', { ...DEEP, tags: 'deep' }, async () => {
       const { code, out } = await runLab(mode, { CACHE: '1' }, [WRITE, '> expect work-completes', WRITE, '> expect work-completes'])
       expect(code, out).toBe(0)
     })

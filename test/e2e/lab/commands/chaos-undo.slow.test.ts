@@ -32,7 +32,7 @@ test('chaos stop reports a fault it cannot undo instead of "made and undone"', a
   }
 })
 
-test('a sleeping node woken by the user counts as undone', async () => {
+test('a sleeping node woken by the user counts as undone', { tags: 'deep' }, async () => {
   const lab = await openSmall({ nodes: 1 })
   try {
     await must(lab, 'chaos start faults=sleep every=100ms hold=60s keep=none', 'expect failed = 1 within 10s', 'wake n1')
@@ -73,14 +73,14 @@ test("the user's link, clock and disk faults are restored after chaos undoes its
   expect(lab.run.faults()).toEqual(persons)
 })
 
-test('a sleeping node that dies just before chaos wakes it is not reported as stuck', async () => {
+test('a sleeping node that dies just before chaos wakes it is not reported as stuck', { tags: 'deep' }, async () => {
   const lab = await open()
   const killing = lab.do(`kill ${await struck(lab, 'sleep')}`)
   expect(await say(lab, 'chaos stop')).toBe('ok 1 fault injected and undone')
   expect((await killing).status).toBe('ok')
 })
 
-test('a node that left the cluster while chaos had it down is not reported as stuck', async () => {
+test('a node that left the cluster while chaos had it down is not reported as stuck', { tags: 'deep' }, async () => {
   const lab = await open({ mode: 'dynamo', nodes: 5, settings: { preset: 'default' } })
   await must(lab, `leave ${await struck(lab, 'kill')}`)
   expect(await say(lab, 'chaos stop')).toBe('ok 1 fault injected and undone')

@@ -132,7 +132,7 @@ describe.concurrent('stalls that never end', { tags: 'deep' }, () => {
   })
 })
 
-test('under dilation, the little lab time that a stall takes can account for a latency', async () => {
+test('under dilation, the little lab time that a stall takes can account for a latency', { tags: 'deep' }, async () => {
   const steps = [...READY, 'mark', `get ${STALL_KEY} timeout=30s`, '=*', 'expect latency(mean) < 150ms']
   const { exitCode, out } = await runStalled({ front: ['mode: raft', 'nodes: 3', 'checks: none'], steps, stallMs: 2_000 })
   expect(exitCode, out).toBe(exit.unknown)

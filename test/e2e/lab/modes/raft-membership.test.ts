@@ -24,7 +24,10 @@ test('a learner is not among the followers, and votes once it is promoted', SLOW
   await must('expect voters = 4', 'leave n4')
 })
 
-test('a server that left with its process running gets no requests, can rejoin, and can be stopped', SLOW, async () => {
+test('a server that left with its process running gets no requests, can rejoin, and can be stopped', {
+  ...SLOW,
+  tags: 'deep',
+}, async () => {
   await must('join n4')
   expect(await say('leave n4 process=runs')).toBe('ok n4 left, and its process is still running; to stop it: leave n4')
   expect(shared.lab.run.cluster.ids).toContain('n4')
@@ -49,7 +52,7 @@ test('a leave is refused if the remaining voters would have no quorum', async ()
   await must('expect voters = 2', 'put city Oslo timeout=5s')
 })
 
-test('without a majority, a membership change ends at its timeout', async () => {
+test('without a majority, a membership change ends at its timeout', { tags: 'deep' }, async () => {
   await must('kill follower')
   expect(await say('join n9 timeout=200ms')).toMatch(/^(fail|unknown) /)
 })

@@ -44,16 +44,20 @@ test.for([
   expect(exitCode, JSON.stringify(suite.cases)).toBe(exit.failed)
 })
 
-test.for(['row', ...deepOnly('workload', 'describe', 'always')])('a %s function that blocks is timed as a handler', async (name) => {
-  const cwd = freshFolder()
-  const source = readFileSync(join(ROOT, 'test/fixtures/slow-code/callbacks.js'), 'utf8')
-  writeFileSync(join(cwd, 'slow.js'), source.replace("SLOW = 'row'", `SLOW = '${name}'`))
-  const steps = name === 'always' ? '> wait 2s' : '> load start clients=1 rate=5/s\n> wait 2s\n> load stop'
-  writeFileSync(join(cwd, 'a.md'), `---\nmode: ./slow.js\nchecks: none\n---\n\`\`\`lab\n${steps}\n\`\`\`\n`)
-  const { stdout } = await execa(process.execPath, [COMMAND, 'run', 'a.md', '--json', '-'], { cwd, reject: false })
-  const [suite] = JSON.parse(stdout).suites
-  expect(readFileSync(resolve(cwd, suite.folder, 'events.jsonl'), 'utf8')).toContain('"slow-handler"')
-})
+test.for(['row', ...deepOnly('workload', 'describe', 'always')])(
+  'a %s function that blocks is timed as a handler',
+  { tags: 'deep' },
+  async (name) => {
+    const cwd = freshFolder()
+    const source = readFileSync(join(ROOT, 'test/fixtures/slow-code/callbacks.js'), 'utf8')
+    writeFileSync(join(cwd, 'slow.js'), source.replace("SLOW = 'row'", `SLOW = '${name}'`))
+    const steps = name === 'always' ? '> wait 2s' : '> load start clients=1 rate=5/s\n> wait 2s\n> load stop'
+    writeFileSync(join(cwd, 'a.md'), `---\nmode: ./slow.js\nchecks: none\n---\n\`\`\`lab\n${steps}\n\`\`\`\n`)
+    const { stdout } = await execa(process.execPath, [COMMAND, 'run', 'a.md', '--json', '-'], { cwd, reject: false })
+    const [suite] = JSON.parse(stdout).suites
+    expect(readFileSync(resolve(cwd, suite.folder, 'events.jsonl'), 'utf8')).toContain('"slow-handler"')
+  },
+)
 
 test('a slow handler gets a note only where the system does not report waits for a processor', { tags: 'deep' }, async () => {
   const { exitCode, suite } = await run(['patient.md'], { SPLITBRAIN_PROC: '/missing' })

@@ -68,7 +68,7 @@ test('time reaches its floor for a node that stays silent, says so, and then goe
   expect(lab.dilation.reachedFloor).toBe(true)
 })
 
-test.for(['sleep n1', 'disk n1 slow=5s'])('time does not wait for "%s", which is no stall afterwards', async (fault) => {
+test.for(['sleep n1', 'disk n1 slow=5s'])('time does not wait for "%s", which is no stall afterwards', { tags: 'deep' }, async (fault) => {
   const lab = await open({ nodes: 1 })
   await must(lab, fault)
   expect(await lab.do('put city Oslo timeout=1s')).toMatchObject({ code: 'timeout' })
