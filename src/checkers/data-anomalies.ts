@@ -52,14 +52,17 @@ export class KeyValueHistory {
     return this.#join(ofKeys, ({ f, invoke }) => f !== 'get' && !isAssumedWrite(invoke))
   }
 
-  /** Returns the acknowledged writes, and the unacknowledged ones that no later write replaced, in the order in which they began. */
+  /** Returns the acknowledged writes, and the others that only a retry can have replaced, in the order in which they began. */
   writeEvidence(): WriteEvidence[] {
     const writes = this.#operations.filter(({ f, invoke }) => f !== 'get' && !isAssumedWrite(invoke)).sort((a, b) => a.begin - b.begin)
     // Versions record what a write has replaced, so a lost one stays missing.
     const replacing = this.#hasLineage ? [] : writes.filter(({ f, outcome }) => REPLACING.includes(f) && outcome !== 'fail')
-    const lastBegin = new Map(replacing.map(({ key, begin }) => [key, begin]))
-    const isReplaced = ({ key, begin }: HistoryOperation): boolean => (lastBegin.get(key) ?? -1) > begin
-    return writes.flatMap((write) => (write.outcome !== 'ok' && isReplaced(write) ? [] : { write, isHidden: isReplaced(write) }))
+    const isReplaced = followedBy(replacing)
+    const isReplacedByOther = followedBy(replacing.filter(({ invoke }) => invoke.retry !== true))
+    return writes.flatMap((write) => {
+      if (write.outcome === 'ok') return { write, isHidden: isReplaced(write) }
+      return isReplacedByOther(write) ? [] : { write, isHidden: false }
+    })
   }
 
   #staleVersionReads(): Anomalies {
@@ -73,4 +76,10 @@ export class KeyValueHistory {
       undecided: [...parts.flatMap(({ undecided }) => undecided), ...this.#unjudged].filter(counts),
     }
   }
+}
+
+/** Returns a test of whether one of `writes`, which are in the order of time, began after an operation on the same key. */
+function followedBy(writes: readonly HistoryOperation[]): (operation: HistoryOperation) => boolean {
+  const lastBegin = new Map(writes.map(({ key, begin }) => [key, begin]))
+  return ({ key, begin }) => (lastBegin.get(key) ?? -1) > begin
 }

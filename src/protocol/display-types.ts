@@ -183,12 +183,12 @@ export interface InvariantRow {
   readonly details?: ViolationDetails
 }
 
-/** Checks invariants on a running cluster from the nodes' reports, in bounded memory. Once violated, an invariant stays violated. */
 export interface WriteAnswer {
   readonly node?: EndpointId
   readonly facts?: ResultFacts
 }
 
+/** Checks invariants on a running cluster from the nodes' reports, in bounded memory. Once violated, an invariant stays violated. */
 export interface InvariantWatch {
   checkStatuses(nodes: readonly NodeView[]): void
   onEvent(node: EndpointId, event: MachineEvent): void

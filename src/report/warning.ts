@@ -29,7 +29,6 @@ export type WarningCode =
   | 'refused-command'
   /** Some short labs of `chaos` had no verdict, or none of an action reached its step. */
   | 'undecided-short-labs'
-  /** A claim such as `latency(p99) < 50ms` held, but might not if it also counted the requests that an outage delayed or lost. */
   /** An action of a service file failed each time that chaos ran it, or failed on a new cluster without any fault. */
   | 'action-never-succeeded'
 

@@ -99,8 +99,7 @@ async function executeLet(scope: CommandScope, command: Extract<AssertionCommand
   if (observation === undefined || more.length > 0) throw new Refusal('"let" stores exactly one value, so ask about exactly one node')
   if (observation.silent !== undefined) throw new Refusal(`${observation.of} cannot be determined: ${observation.silent}`)
   session.variables.set(command.variable, observation.ids ?? observation.value)
-  // A ratio of two calm latencies would magnify their slight ranges.
-  const range = observation.range?.isSlight === true ? undefined : observation.range
+  const { range } = observation
   session.ranges.set(command.variable, range)
   if (range !== undefined) return { ...ok(`$${command.variable} is ${describeRange(range)}`), note: range.why }
   const outcome = ok(`$${command.variable} is ${observation.value ?? 'none'}`)

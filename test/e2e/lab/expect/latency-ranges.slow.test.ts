@@ -84,6 +84,15 @@ const LABS = {
     'load stop',
     undecided('due-latency(mean) < 1000s'),
   ],
+  'a few late requests': [
+    load('clients=3 rate=50/s'),
+    'wait 1s',
+    'sleep all for=100ms',
+    'wait 2s',
+    'load stop',
+    'let mean = due-latency(mean)',
+    undecided('due-latency(mean) <= $mean'),
+  ],
   'requests that time out': [
     load('rate=50/s clients=20 timeout=80ms'),
     'wait 1s',
