@@ -8,6 +8,8 @@ import { simulatedTable } from '../simulated-table.ts'
 const add = simulatedTable('--seed', '1', '--no-strict')
 const STORE = join(import.meta.dirname, '../../fixtures/protocols/toy-store.js')
 const PERIOD_MS = 4_000
+/** What the simulated links and the node's timer add to the store's latency. A typed request, without any load, takes that much longer. */
+const PATH_MS = 2
 
 const plans = fc.record({
   rate: fc.integer({ min: 50, max: 120 }),
@@ -26,7 +28,8 @@ function labOf({ rate, latencyMs, outageMs, deadlineMs }, clients = '') {
 }
 
 /** A request that is due `t` after the outage began waits for `max(0, outageMs - t) + latencyMs`. */
-function closedForms({ rate, latencyMs, outageMs, deadlineMs }) {
+function closedForms({ rate, outageMs, deadlineMs, ...plan }) {
+  const latencyMs = plan.latencyMs + PATH_MS
   const quantile = (share) => latencyMs + Math.max(0, outageMs - (1 - share) * PERIOD_MS)
   return {
     due: (rate * PERIOD_MS) / 1000,

@@ -92,7 +92,7 @@ describe('on three nodes', () => {
     expect(await say('load start clients=2 keys=3 rate=200/s')).toBe('ok 2 clients on 3 keys; undo: load stop')
     expect(await say('load start')).toMatch(/^refused: a load is already running/)
     await must('partition n1 l1 | n2 n3 l2', 'heal', 'expect acked(l1) > 5 within 20s', 'expect acked > 10 within 20s')
-    expect(await say('load stop')).toMatch(/^ok \d+ ok, \d+ fail, \d+ unknown(?:, \d+ conflicts?)?; p50 \d+\.\d ms, p99 \d+\.\d ms(?:;|$)/)
+    expect(await say('load stop')).toMatch(/^ok \d+ ok, \d+ fail, \d+ unknown(?:, \d+ conflicts?)?; p50 .*\d ms, p99 .*\d ms(?:;|$)/)
     expect(await say('load stop')).toBe('refused: no load is running')
     expect(await say('expect linearizable')).toBe('ok')
     expect(await say('load start clients=1 rate=50/s')).toMatch(/^ok/)

@@ -1,8 +1,10 @@
 /** Tests where the figures of a load are shown: in a pipe, and in the tables of a run. */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, test } from 'vitest'
-import { freshFolder, runBuilt } from '../../built-cli-runner.ts'
+import { describe, expect, test } from 'vitest'
+import { describeWith } from '../../../needs.ts'
+import { freshFolder, ROOT, runBuilt } from '../../built-cli-runner.ts'
+import { simulatedTable } from '../../simulated-table.ts'
 
 async function runLab(front: string, steps: readonly string[]) {
   const dir = freshFolder()
@@ -40,4 +42,41 @@ test('a matrix varies the rate of a load', async () => {
 test('rate=0 says that there is no limit', { tags: 'deep' }, async () => {
   const { suites } = await runLab('mode: raft\nnodes: 3', ['load start rate=0\nok *no limit*', 'wait 300ms', 'load stop'])
   expect(suites[0].status).toBe('passed')
+})
+
+const fixture = (name) => join(ROOT, `test/fixtures/load/${name}.md`)
+
+describe("the figures are the store's", () => {
+  const add = simulatedTable()
+  const [slow, dead, neverSent, lost] = ['slow-answers', 'all-dead', 'never-sent', 'primary-lost-writes'].map((name) =>
+    add(readFileSync(fixture(name), 'utf8')),
+  )
+
+  test('slow answers are all served', async () => {
+    const { status, figures } = await slow()
+    const { due, served } = figures.periods[1]
+    expect([status, served, due >= 250]).toEqual(['passed', due, true])
+  })
+
+  test('answers after the deadline are not served', async () => {
+    const { status, figures } = await dead()
+    const [{ due, served }] = figures.periods
+    expect([status, served < due / 2]).toEqual(['failed', true])
+  })
+
+  test('a load that could not send its requests decides nothing', async () => {
+    const { status, cases } = await neverSent()
+    expect([status, cases[0].commands.at(-1).command]).toEqual(['unknown', 'expect unserved-ops = 0'])
+  })
+
+  test('the writes that a primary discarded are lost', async () => {
+    expect((await lost()).figures.whole.lostWrites.atLeast).toBeGreaterThanOrEqual(50)
+  })
+})
+
+describeWith('redis', 'a real Redis', () => {
+  test('loses acknowledged writes under the default load', { tags: 'deep' }, async () => {
+    const { code, out } = await runBuilt(['run', fixture('redis-lost-writes'), '--json', '-'], '', freshFolder())
+    expect([code, JSON.parse(out).suites[0].figures.whole.lostWrites.atLeast > 0]).toEqual([1, true])
+  })
 })
