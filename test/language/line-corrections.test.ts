@@ -63,7 +63,7 @@ test.each([
   ['who is the leader?', 'status'],
   ['bump-time n1', 'clock n1 +60s'],
   ['bump-time n1 5s', 'clock n1 +5s'],
-  ['load 10 for 2s', 'load start clients=10 for=2s'],
+  ['load 10 for 2s', 'load start rate=10/s for=2s'],
   ['load 50/s', 'load start rate=50/s'],
   [':partition-random-halves', 'partition halves'],
 ])('"%s" gets the suggestion "%s", which parses', (line, suggestion) => {
