@@ -20,7 +20,7 @@ const HARMLESS = {
     'modes/dynamo/versions/version-helpers.ts': ['hash'],
     'modes/dynamo/anti-entropy/xor-merkle-tree.ts': ['hashResult'],
     'modes/shared/short-md5.ts': ['block', 'digest', 'digestWords'],
-    'protocol/codec.ts': ['packr', 'unpackr', 'zeroCopyUnpackr', 'scratch'],
+    'protocol/codec.ts': ['packr', 'largeObjectPackr', 'unpackr', 'zeroCopyUnpackr', 'scratch'],
     'models/tables/field-syntax.ts': ['FIELD_PATTERN'],
     'models/tables/definition-parser.ts': ['TOKEN'],
     'util/markdown/block-parser.ts': ['library'],

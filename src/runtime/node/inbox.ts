@@ -1,11 +1,11 @@
 /** The bounded queue of received messages that the node has not yet processed. Like a socket buffer, it drops messages when full. */
 import { decode, decodeZeroCopy } from '../../protocol/codec.ts'
 import type { EndpointId, Input } from '../../protocol/machine.ts'
+import { endOfValue } from '../../protocol/msgpack-bounds.ts'
 import { Fifo } from '../../util/fifo-queue.ts'
 import { messageRangesOf } from './outbox.ts'
 import type { EnvelopeHeader } from './wire/envelope.ts'
 import { type Fragment, Reassembler, readFragment } from './wire/fragments.ts'
-import { endOfValue } from './wire/msgpack-bounds.ts'
 
 const MAX_WAITING = 32_768
 const MAX_WAITING_BYTES = 32 * 1024 * 1024

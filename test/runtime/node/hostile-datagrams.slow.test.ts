@@ -1,9 +1,9 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { encode } from '../../../src/protocol/codec.ts'
+import { endOfValue } from '../../../src/protocol/msgpack-bounds.ts'
 import { seededRandom } from '../../../src/protocol/random.ts'
 import { createEnvelope, sealEnvelope } from '../../../src/runtime/node/wire/envelope.ts'
-import { endOfValue } from '../../../src/runtime/node/wire/msgpack-bounds.ts'
 import { crc32, datagramsOf, RUN, Scripted, startedCore } from './support.ts'
 
 const random = seededRandom('hostile')

@@ -4,11 +4,11 @@ import { crc32 } from 'node:zlib'
 import { parseRaftMessage } from '../../../src/modes/raft/messages.ts'
 import { decode, encode } from '../../../src/protocol/codec.ts'
 import type { EndpointId } from '../../../src/protocol/machine.ts'
+import { endOfValue } from '../../../src/protocol/msgpack-bounds.ts'
 import type { Random } from '../../../src/protocol/random.ts'
 import { messageRangesOf } from '../../../src/runtime/node/outbox.ts'
 import { createEnvelope, decodeDatagram, sealEnvelope } from '../../../src/runtime/node/wire/envelope.ts'
 import { readFragment, writeFragmentHeader } from '../../../src/runtime/node/wire/fragments.ts'
-import { endOfValue } from '../../../src/runtime/node/wire/msgpack-bounds.ts'
 import type { Seen } from './network-tap.ts'
 
 const RUN_AT = 8

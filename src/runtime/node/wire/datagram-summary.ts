@@ -3,11 +3,11 @@
 import { decode } from '../../../protocol/codec.ts'
 import type { EndpointId, Message } from '../../../protocol/machine.ts'
 import { messageName } from '../../../protocol/message-display.ts'
+import { endOfValue } from '../../../protocol/msgpack-bounds.ts'
 import { formatStamp } from '../logical-clock.ts'
 import { payloadStart, readEnvelopeKind, readSendTimestamp } from './envelope.ts'
 import { readFragment } from './fragments.ts'
 import { u16 } from './little-endian.ts'
-import { endOfValue } from './msgpack-bounds.ts'
 
 const MAX_TYPE_LENGTH = 24
 /** How many fields of a message to search for `type`, which protocols put first or nearly first. */

@@ -1,8 +1,9 @@
 /**
  * Returns the end offset of the MessagePack value at `start`, or null if it is truncated or not plain data. Call before decoding: the
- * decoder allocates an array's claimed length at once, so a few hostile bytes could cost megabytes.
+ * decoder allocates an array's claimed length at once, so a few hostile bytes could cost megabytes. `onText` gets the offsets of the tag
+ * and the content of each string that has a length field, and its length.
  */
-export function endOfValue(bytes: Uint8Array, start: number): number | null {
+export function endOfValue(bytes: Uint8Array, start: number, onText?: (tagAt: number, at: number, length: number) => void): number | null {
   let at = start
   // Number of values still to skip. Each takes at least one byte, so a count above the remaining bytes is invalid.
   let remaining = 1
@@ -20,6 +21,7 @@ export function endOfValue(bytes: Uint8Array, start: number): number | null {
       if (unit === 'never' || at + width > bytes.length) return null
       const length = bigEndian(bytes, at, width)
       if (unit === 'undefined' && bytes[at] !== 0) return null
+      if (head >= STR_8 && head <= STR_32) onText?.(at - 1, at + width, length)
       at += width
       if (unit === 'bytes') at += length
       else if (unit === 'values') remaining += length
@@ -28,6 +30,9 @@ export function endOfValue(bytes: Uint8Array, start: number): number | null {
   }
   return at <= bytes.length ? at : null
 }
+
+const STR_8 = 0xd9
+export const STR_32 = 0xdb
 
 interface Layout {
   /** Number of bytes that follow the MessagePack tag and hold either a numeric value or the length of the content. */
