@@ -2,11 +2,13 @@
  * The globals that a user's protocol and its packages see. Clocks and random numbers are those of the running process. Timers and the
  * network throw an error that says what to use instead.
  */
+import { isBuiltin } from 'node:module'
 import { type Random, seededRandom } from '../protocol/random.ts'
 import { copyPlain } from '../user-protocol/plain-data.ts'
 import { ProtocolMistake } from '../user-protocol/protocol-errors.ts'
 import { branchingRandom, handlerSources, hasRandom, isInHandler, type Sources } from '../user-protocol/sources.ts'
 import { perComputer } from '../util/per-computer.ts'
+import { DETERMINISTIC_MODULES, hiddenGlobals, refusedMembers } from './builtin-modules.ts'
 import { isInUserCall } from './loop-and-sharing-guard.ts'
 import { overlay } from './overlay.ts'
 import { mixIn } from './realm/members.ts'
@@ -90,20 +92,37 @@ const ENVIRONMENT = new Proxy(process.env, {
 
 /** The stand-ins that are the same for a user's files and for packages. Making an event is allowed outside a handler too. */
 const COMMON_GLOBALS = {
+  ...hiddenGlobals(),
   ...refusals('', { ...TIMERS, queueMicrotask: TIMER, ...Object.fromEntries(CONNECTIONS.map((name) => [name, NETWORK])) }),
   ...eventClasses(PACKAGE_SOURCES.nowMs, refusal('AbortSignal.timeout', TIMER)),
   File: fileClass(PACKAGE_SOURCES.wallMs),
   ...STRONG_REFERENCES,
   ...Object.fromEntries(Object.entries(navigatorGlobals()).map(([name, value]) => [name, Object.freeze(value)])),
-  // All nodes of a thread would share Node's Web Storage, so it is absent.
-  Storage: undefined,
-  localStorage: undefined,
-  sessionStorage: undefined,
 }
 
+type Importer = 'user' | 'package'
+
+/** Outside a handler, a file cannot get the state of a node, and so cannot carry it through a crash. */
+const writeFileSync = Object.freeze((...args: unknown[]): unknown => {
+  if (isInHandler()) throw new ProtocolMistake('fs.writeFileSync() uses real files, which no fault reaches. In a handler, write to me.disk')
+  return Reflect.apply(process.getBuiltinModule('node:fs').writeFileSync, undefined, args)
+})
+
 /** Returns the globals, and the members to replace in Node's modules. */
-function standInsFor(seeded: SeededGlobals) {
-  const processMembers = mixIn({ ...refusals('process.', PROCESS), ...seeded.process, env: ENVIRONMENT }, PROCESS_MEMBERS)
+function standInsFor(seeded: SeededGlobals, importer: Importer) {
+  const getBuiltinModule = Object.freeze((name: string): object | undefined => {
+    const real = process.getBuiltinModule(name)
+    return real && restrictPackage(name, real, importer)
+  })
+  const createRequire = Object.freeze((file: string | URL): NodeJS.Require => {
+    const real = process.getBuiltinModule('node:module').createRequire(file)
+    return Object.assign((name: string) => getBuiltinModule(name) ?? real(name), real)
+  })
+  const processMembers = mixIn(
+    refusedMembers('process', process),
+    { ...refusals('process.', PROCESS), ...seeded.process, env: ENVIRONMENT, getBuiltinModule },
+    PROCESS_MEMBERS,
+  )
   const globals = {
     ...COMMON_GLOBALS,
     Date: seeded.Date,
@@ -116,13 +135,21 @@ function standInsFor(seeded: SeededGlobals) {
     process: overlay('process', () => process, processMembers),
   }
   const timers = refusals('', TIMERS)
-  const modules = { ...seeded.modules, process: processMembers, worker_threads: THREAD_MEMBERS, timers, 'timers/promises': timers }
+  const modules = {
+    ...seeded.modules,
+    process: processMembers,
+    worker_threads: THREAD_MEMBERS,
+    timers,
+    'timers/promises': timers,
+    module: { createRequire },
+    fs: { writeFileSync },
+  }
   return { globals, modules: new Map<string, object>(Object.entries(modules)) }
 }
 
 const STAND_INS = {
-  user: standInsFor({ ...seededGlobals(handlerSources), random: Object.freeze(branchingRandom) }),
-  package: standInsFor(seededGlobals(PACKAGE_SOURCES)),
+  user: standInsFor({ ...seededGlobals(handlerSources), random: Object.freeze(branchingRandom) }, 'user'),
+  package: standInsFor(seededGlobals(PACKAGE_SOURCES), 'package'),
 }
 
 /**
@@ -153,16 +180,19 @@ export function packageGlobalsWith(console: object): Readonly<Record<string, unk
   return { ...Object.assign(members, { globalThis: global, global }) }
 }
 
-/** Replaces the nondeterministic functions of Node's modules, such as `node:crypto`. Returns any other package unchanged. */
-export function restrictPackage(specifier: string, loaded: object, importer: keyof typeof STAND_INS = 'package'): object {
-  const members = STAND_INS[importer].modules.get(specifier.replace(/^node:/, ''))
-  if (members === undefined) return loaded
+/** Replaces or refuses the nondeterministic functions of Node's modules, such as `node:crypto`. Returns any other package unchanged. */
+export function restrictPackage(specifier: string, loaded: object, importer: Importer = 'package'): object {
+  const name = specifier.replace(/^node:/, '')
+  if (!isBuiltin(specifier) || DETERMINISTIC_MODULES.has(name)) return loaded
   const marks = {
     __esModule: true,
     get default() {
       return restricted
     },
   }
-  const restricted: object = overlay(specifier, () => loaded, mixIn(marks, members))
+  const members = mixIn(marks, refusedMembers(name, loaded), STAND_INS[importer].modules.get(name))
+  // Some packages patch these modules as they load. The change stays in their own view.
+  const mayPatch = importer === 'package' && ['fs', 'module', 'util'].includes(name)
+  const restricted: object = overlay(specifier, () => loaded, members, mayPatch)
   return restricted
 }

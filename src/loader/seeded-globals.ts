@@ -7,7 +7,7 @@ import { overlay } from './overlay.ts'
 import { observerClass } from './performance-observer.ts'
 import { type Defer, seededCrypto } from './seeded-crypto.ts'
 import { setClockOf, standInDate, standInIntl, temporalGlobal } from './seeded-dates.ts'
-import { monitorEventLoopDelay, seededPerformance, Timeline } from './seeded-performance.ts'
+import { histogramFactory, monitorEventLoopDelay, seededPerformance, Timeline } from './seeded-performance.ts'
 import { OS_MEMBERS } from './virtual-host.ts'
 
 const NS_PER_MS = 1e6
@@ -55,7 +55,14 @@ export function seededGlobals(sources: Sources, global: typeof globalThis = glob
     modules: {
       crypto: { ...nodeCrypto, webcrypto },
       os: { ...OS_MEMBERS, uptime },
-      perf_hooks: { ...timingClasses, performance: ownPerformance, timerify, eventLoopUtilization, monitorEventLoopDelay },
+      perf_hooks: {
+        ...timingClasses,
+        performance: ownPerformance,
+        timerify,
+        eventLoopUtilization,
+        monitorEventLoopDelay,
+        createHistogram: histogramFactory(sources),
+      },
     },
   }
 }

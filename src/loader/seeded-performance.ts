@@ -83,6 +83,21 @@ export function monitorEventLoopDelay(): object {
   return Object.assign(histogram, { enable: switchTo(true), disable: switchTo(false) })
 }
 
+/** Returns a `createHistogram` whose `recordDelta` reads the node's clock. */
+export function histogramFactory(sources: Sources): (options?: object) => object {
+  return Object.freeze((options?: object) => {
+    const histogram = process.getBuiltinModule('node:perf_hooks').createHistogram(options)
+    let lastMs: number | null = null
+    const recordDelta = (): void => {
+      const nowMs = sources.nowMs()
+      // A step takes no time, and a histogram takes no zero.
+      if (lastMs !== null) histogram.record(Math.max(1, Math.round((nowMs - lastMs) * 1e6)))
+      lastMs = nowMs
+    }
+    return Object.assign(histogram, { recordDelta })
+  })
+}
+
 /** Returns the members to replace in `performance`, and the classes of its entries. `global` is the context that gets them. */
 export function seededPerformance(sources: Sources, timeline: () => Timeline, global: typeof globalThis) {
   const now = (): number => timeline().now()

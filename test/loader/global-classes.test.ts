@@ -45,11 +45,16 @@ const SEEDED_USES = [
 const PURE_USES = words('process.ppid process.cpuUsage() process.memoryUsage() process.memoryUsage.rss() process.resourceUsage()')
 
 /** A refused global throws, or is absent. */
-const REFUSED_IN_BOTH = words('fetch WebSocket EventSource Storage localStorage sessionStorage')
+const REFUSED_IN_BOTH =
+  words(`fetch WebSocket EventSource Storage localStorage sessionStorage PerformanceObserverEntryList PerformanceResourceTiming
+  require('os').setPriority require('crypto').generatePrime require('crypto').generateKeyPair require('crypto').generateKey
+  require('crypto').setEngine require('crypto').setFips require('crypto').secureHeapUsed`)
 const REFUSED: Readonly<Record<Place['role'], readonly string[]>> = {
-  plain: words('setTimeout setInterval setImmediate clearTimeout clearInterval queueMicrotask BroadcastChannel AbortSignal.timeout'),
-  object: words(`Performance PerformanceObserverEntryList PerformanceResourceTiming Atomics.wait Atomics.waitAsync
-    require('os').setPriority require('crypto').generatePrime require('crypto').generateKeyPair require('crypto').generateKey`),
+  plain:
+    words(`setTimeout setInterval setImmediate clearTimeout clearInterval clearImmediate queueMicrotask BroadcastChannel AbortSignal.timeout
+    CompressionStream DecompressionStream MessageChannel MessagePort PerformanceObserver require('crypto').generatePrimeSync
+    require('crypto').generateKeyPairSync require('crypto').generateKeySync require('crypto').publicEncrypt require('crypto').encapsulate`),
+  object: words('Performance Atomics.wait Atomics.waitAsync'),
 }
 
 const worker = new Worker("require('node:worker_threads').parentPort.postMessage(Object.getOwnPropertyNames(globalThis))", { eval: true })

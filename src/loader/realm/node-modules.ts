@@ -1,5 +1,6 @@
 /** Node's own modules as a realm sees them. */
 import { EventEmitter } from 'node:events'
+import { refusedMembers } from '../builtin-modules.ts'
 import { OS_FOLDERS, THREAD_MEMBERS } from '../virtual-host.ts'
 import { withLocalResults } from './local-values.ts'
 import { forward, lazyMembers, mixIn } from './members.ts'
@@ -8,39 +9,27 @@ import { networkMembers } from './node-network.ts'
 import { zlibFunctions } from './node-zlib.ts'
 import { fileFunctions, pathOf } from './package-files.ts'
 import type { RealmParts } from './realm-parts.ts'
-import { FILES, refusalsOf, TERMINAL, THREADS, WHOLE_PROCESS } from './refusals.ts'
 import { webApis, withWebStreams } from './web-apis.ts'
 import { isCryptoKey } from './web-crypto/crypto-key.ts'
 import { cryptoFunctions } from './web-crypto.ts'
-
-/** For each module, why functions are refused, and which. Without a pattern, all are. The network modules have a file of their own. */
-const REFUSED: Readonly<Record<string, readonly [why: string, names?: RegExp]>> = {
-  child_process: [THREADS],
-  cluster: [THREADS],
-  worker_threads: [THREADS, /^(?!(?:mark|isMarked)As)/],
-  tty: [TERMINAL],
-  repl: [TERMINAL],
-  os: [WHOLE_PROCESS, /^setPriority$/],
-  module: [WHOLE_PROCESS, /^(?:register|runMain$|_load$)/],
-  v8: [FILES, /^(?:writeHeapSnapshot|setHeapSnapshotNearHeapLimit|takeCoverage)$/],
-}
 
 /** Makes the realm's version of a module. `name` has no `node:`. */
 export function createNodeModule(name: string, parts: RealmParts): unknown {
   const { global, loop, require } = parts
   if (name === 'stream') return withWebStreams(loop.modules[name] as never, parts)
   if (name === 'stream/promises') return Reflect.get(require('', 'stream') as object, 'promises')
-  if (name === 'util') return Object.assign(loop.modules[name] as object, { types: require('', 'util/types') })
+  if (name === 'util')
+    return Object.assign(loop.modules[name] as object, refusedMembers(name, process.getBuiltinModule(name)), {
+      types: require('', 'util/types'),
+    })
   if (name in loop.modules) return loop.modules[name]
   if (name === 'process' || name === 'console') return global[name]
   if (name === 'fs/promises') return Reflect.get(require('', 'fs') as object, 'promises')
   const real = withLocalResults(global, name, process.getBuiltinModule(`node:${name}`) as Record<string, unknown>)
-  if (typeof real === 'function' && name !== 'module') return real
   // The realm gets a copy, so that a library that patches a module affects no other node.
   const copy = name === 'cluster' ? new EventEmitter() : {}
   for (const key of Object.keys(real)) if (!Object.hasOwn(copy, key)) forward(copy, real, key)
-  const refused = REFUSED[name]
-  return mixIn(copy, refused && refusalsOf(name, real, ...refused), networkMembers(name, real, parts), replacedMembers(name, real, parts))
+  return mixIn(copy, refusedMembers(name, real), networkMembers(name, real, parts), replacedMembers(name, real, parts))
 }
 
 function replacedMembers(name: string, real: object, parts: RealmParts): object | undefined {

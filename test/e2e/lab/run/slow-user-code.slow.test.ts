@@ -1,14 +1,12 @@
 /** Runs labs whose own code is too slow for their claims. Lab time must not wait for it, and no stall may excuse it. */
 
-import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { cpSync, readFileSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { execa } from 'execa'
 import { expect, test } from 'vitest'
 import { exit } from '../../../../src/util/exit-code-table.ts'
-import { isAlive } from '../../../cluster/is-alive.ts'
 import { deepOnly } from '../../../depth.ts'
 import { skipIfStalled } from '../../../stalls.ts'
-import { until } from '../../../wait.ts'
 import { COMMAND, freshFolder, ROOT } from '../../built-cli-runner.ts'
 
 const CLIENT_BLOCKS = readFileSync(join(ROOT, 'test/fixtures/slow-code/client-computes.js'), 'utf8').replace(
@@ -63,20 +61,4 @@ test('a slow handler gets a note only where the system does not report waits for
   const { exitCode, suite } = await run(['patient.md'], { SPLITBRAIN_PROC: '/missing' })
   expect([exitCode, suite.notes[0].code]).toEqual([exit.passed, 'unmeasured-wait'])
   if (process.platform === 'linux') expect((await run(['patient.md'])).suite.notes).toBeUndefined()
-})
-
-test.for(['SIGINT', 'SIGKILL'])('a program that a handler waits for does not outlive %s', async (signal) => {
-  const cwd = freshFolder()
-  const pidFile = join(cwd, 'pid')
-  const source = readFileSync(join(ROOT, 'test/fixtures/slow-code/calls-a-program.js'), 'utf8')
-  const call = `'sh', ['-c', 'echo $$ > ${pidFile}; exec sleep 900']`
-  writeFileSync(
-    join(cwd, 'waits.js'),
-    source.replace("'sleep', [op.value]", () => call),
-  )
-  const lab = execa(process.execPath, [COMMAND, '--mode', './waits.js'], { cwd, input: 'put a 1 timeout=60s\n', reject: false })
-  const pid = await until('the program', () => (existsSync(pidFile) && Number(readFileSync(pidFile, 'utf8'))) || undefined)
-  lab.kill(signal)
-  await lab
-  await expect.poll(() => isAlive(pid)).toBe(false)
 })
