@@ -245,6 +245,8 @@ export interface CheckHistoryOptions {
   readonly assume?: readonly string[]
   /** For `bank`: the sum of all accounts. Default: that of a read before all transfers. */
   readonly total?: number | string
+  /** The unit of the file's times, for a model that uses durations. Default: `ns`. */
+  readonly timeUnit?: 'ns' | 'us' | 'ms' | 's'
   /** Whether a warning turns `valid` into `unknown`. Default true. */
   readonly strict?: boolean
 }

@@ -214,6 +214,7 @@ function addVerificationCommands(
       addNames,
     )
     .option('--total <number>', 'for bank: the sum of all accounts (default: that of a read before all transfers)')
+    .option('--time-unit <unit>', 'for locks and availability: the unit of the times, ns, us, ms or s (default ns)')
     .option('--report <file.html>', 'also write the verdict as a web page')
     .addHelpText('after', CHECK_HELP)
     .action(async (file: string, flags: CheckFlags) => done(await (await import('./commands/check.ts')).checkCommand(context, file, flags)))

@@ -1,4 +1,5 @@
 /** Checks a history file or stream against a named model. */
+
 import { BadHistory } from '../../history/bad-history-error.ts'
 import { absentFieldError } from '../../history/formats/fields/absent-field-error.ts'
 import type { ImportedHistory } from '../../history/formats/history-builder.ts'
@@ -13,8 +14,10 @@ import { mayBeTimeout, withFailAdvice, witnessRestsOnFail } from './fail-advice.
 import { fieldNeedsOf } from './field-needs.ts'
 import { type FileVerdict, withWarnings } from './file-verdict.ts'
 import { type ModelOptions, transactionKindOf, validateModelOptions } from './model-options.ts'
+import { SeenWrites } from './seen-writes.ts'
 import { StepTableReader } from './step-table-reader.ts'
 import { describeOutOfScope, otherObjectTest, rejectUnsupportedOperations } from './supported-operations.ts'
+import { judgeInTimeUnit } from './time-unit.ts'
 import { judgeUntimedLeases } from './untimed-leases.ts'
 import { normalizeValues } from './value-normalization.ts'
 
@@ -38,13 +41,15 @@ export async function checkHistoryBytes(
   const kind = transactionKindOf(model)
   if (kind !== undefined) {
     const { consistency: models = [], assume } = options
+    const seenWrites = new SeenWrites()
     const { verdict, cutOffLine } = await checkTransactionBytes(bytes, file, {
+      onEvent: (event) => seenWrites.add(event),
       kind,
       models,
       limits,
       ...(assume !== undefined && { assume }),
     })
-    return withWarnings(witnessRestsOnFail(verdict) ? withFailAdvice(verdict) : verdict, model, file, cutOffLine)
+    return withWarnings(witnessRestsOnFail(verdict) ? withFailAdvice(verdict) : seenWrites.weigh(verdict), model, file, cutOffLine)
   }
   const checker = options.total === undefined ? historyFileModels.get(model) : bankWithTotal(String(options.total))
   if (checker === undefined) throw new UnknownModel(`unknown model ${model}; available: ${historyModelNames.join(', ')}`)
@@ -54,7 +59,9 @@ export async function checkHistoryBytes(
     ? importHistory(bytes, file, needs)
     : importPacked(bytes, file, (eventAt) => new StepTableReader(semantics, eventAt), needs))
   const verdict =
-    'result' in history ? judgeSteps(history.result.table, history.result.counts, limits) : checkImported(history, checker, limits, file)
+    'result' in history
+      ? history.result.seenWrites.weigh(judgeSteps(history.result.table, history.result.counts, limits))
+      : judgeInTimeUnit(history, { unit: options.timeUnit, needs, file }, (timed) => checkImported(timed, checker, limits, file))
   if (verdict.verdict === 'invalid' && history.keyedReadings.length > 0) {
     const events = 'result' in history ? history.unpack() : history.events
     for (const { withKey, error } of history.keyedReadings) {
@@ -79,6 +86,7 @@ function violationRestsOnFail(verdict: Verdict, history: ImportedHistory, checke
 
 function checkImported(history: ImportedHistory, checker: HistoryFileModel, limits: CheckLimits, file: string): Verdict {
   const check = (events: readonly DraftEvent[]): Verdict => checkEvents({ ...history, events }, checker, limits, file)
+  if (checker.semantics !== undefined) return SeenWrites.of(history.events, checker.semantics).weigh(check(history.events))
   if (checker.of !== 'locks' || history.untimedLine === null) return check(history.events)
   return judgeUntimedLeases(history.events, check, absentFieldError({ field: 'time', unknown: [], line: history.untimedLine }, file))
 }

@@ -1,4 +1,5 @@
 /** Fills the linearizability checker's table as a history file is read, so that the events need not be kept as objects. */
+
 import { BadHistory } from '../../history/bad-history-error.ts'
 import type { HistoryEvent } from '../../history/event-types.ts'
 import { isFinalRead } from '../../history/final-reads.ts'
@@ -8,6 +9,7 @@ import { buildOperation, type HistoryOperation, OperationPairer } from '../../hi
 import { BUILT_IN_KV, type KvSemantics } from '../linearizability/register-model.ts'
 import { StepTable } from '../linearizability/step-table.ts'
 import { type Counts, isUnansweredRead } from '../operation-helpers.ts'
+import { SeenWrites } from './seen-writes.ts'
 import { normalizedEventTest } from './value-normalization.ts'
 
 const REGISTER_OPERATIONS: ReadonlySet<string> = new Set(['read', 'get', 'write', 'put', 'del', 'cas'])
@@ -15,6 +17,7 @@ const REGISTER_OPERATIONS: ReadonlySet<string> = new Set(['read', 'get', 'write'
 export interface HistorySteps {
   readonly table: StepTable
   readonly counts: Counts
+  readonly seenWrites: SeenWrites
 }
 
 /**
@@ -23,6 +26,7 @@ export interface HistorySteps {
  */
 export class StepTableReader implements EventReader<HistorySteps> {
   readonly #table: StepTable
+  readonly #seenWrites: SeenWrites
   readonly #isNormalized = normalizedEventTest()
   readonly #pairer = new OperationPairer((operation, row) => this.#fill(row, operation))
   /** The positions of the `info` events by row, which the table does not hold. */
@@ -36,6 +40,7 @@ export class StepTableReader implements EventReader<HistorySteps> {
 
   constructor(semantics: KvSemantics, eventAt: (position: number) => DraftEvent) {
     this.#eventAt = eventAt
+    this.#seenWrites = new SeenWrites(semantics)
     this.#table = new StepTable(semantics, (row) => {
       const begin = this.#table.begin(row)
       const end = this.#table.isOpen(row) ? this.#infoPositions.get(row) : this.#table.end(row)
@@ -48,6 +53,7 @@ export class StepTableReader implements EventReader<HistorySteps> {
   add(draft: DraftEvent): boolean {
     if (!this.#isPlain(draft)) return false
     this.#position += 1
+    this.#seenWrites.add(draft)
     if (draft.type === 'invoke') this.#table.reserve(draft.key)
     return this.#pair(draft as HistoryEvent)
   }
@@ -56,7 +62,7 @@ export class StepTableReader implements EventReader<HistorySteps> {
     if (!this.#pair(null)) return null
     const lastNs = this.#lastJudged === null ? null : this.#eventAt(this.#lastJudged).time
     const evidence = { observations: this.#counts.operations, lastNs }
-    return { table: this.#table, counts: { ...this.#counts, evidence } }
+    return { table: this.#table, counts: { ...this.#counts, evidence }, seenWrites: this.#seenWrites }
   }
 
   /** Passes an event to the pairer, or null at the end of the history. Returns false to give up. */

@@ -4,6 +4,7 @@ import { BadHistory } from '../../history/bad-history-error.ts'
 import type { HistoryEvent } from '../../history/event-types.ts'
 import { ORDER_ONLY } from '../../history/formats/fields/stand-ins.ts'
 import { type StreamedHistory, streamHistory } from '../../history/formats/history-importer.ts'
+import type { DraftEvent } from '../../history/formats/normalization/event-order.ts'
 import { isProcessLabel } from '../../history/process-label.ts'
 import { checkTable } from './check-transactions.ts'
 import { DEFAULT_CONSISTENCY_MODEL, forbiddenBy, modelsRuledOut, validateCheckOptions } from './consistency-models.ts'
@@ -17,7 +18,7 @@ import type { TransactionCheckOptions, TransactionResult } from './types.ts'
 export async function checkTransactionBytes(
   bytes: AsyncIterable<Buffer | string>,
   file: string,
-  options: TransactionCheckOptions,
+  options: TransactionCheckOptions & { onEvent?(event: DraftEvent): void },
 ): Promise<TransactionResult & Pick<StreamedHistory, 'cutOffLine'>> {
   validateCheckOptions(options.kind, options.models, options.assume)
   const builder = new TableBuilder(options.kind, file)
@@ -27,6 +28,7 @@ export async function checkTransactionBytes(
   let isFromLab: boolean | undefined
   // A transaction has its keys in its steps, and the reader demands those in every model.
   const stream = await streamHistory(bytes, file, ORDER_ONLY, (event, line, hasTime) => {
+    options.onEvent?.(event)
     if (event.client !== undefined) clients.set(event.process, event.client)
     isFromLab ??= event.client !== undefined && !isProcessLabel(event.client)
     if (isFromLab) recorded.push({ event: event as HistoryEvent, line, hasTime })

@@ -1,10 +1,12 @@
 /** Reads a history in any supported format: JSON Lines, a JSON array, EDN, or Jepsen's text log. */
+
 import { BadHistory } from '../bad-history-error.ts'
 import { type ChunkParser, decodeHistoryText } from './chunk-parser.ts'
 import type { FieldNeeds } from './fields/stand-ins.ts'
 import { type EventSink, HistoryBuilder, type ImportedHistory } from './history-builder.ts'
 import { jepsenLogParser } from './jepsen-log.ts'
 import { jsonLinesParser } from './json-lines.ts'
+import { mayStartInTie } from './normalization/equal-times.ts'
 import type { DraftEvent } from './normalization/event-order.ts'
 import { PackedEvents } from './packed-events.ts'
 import { EntryStream } from './syntax/entry-stream.ts'
@@ -58,7 +60,7 @@ export interface PackedHistory<Result> extends Pick<ImportedHistory, 'notes' | '
 /**
  * Passes the events to a reader and holds them packed, which takes a tenth of the memory. They cannot be read again instead, because the
  * input may be a pipe. After the import, `eventAt` unpacks an event as `importHistory` would return it, except that a completion may lack
- * its key. If the reader gives up, or the times are out of order or only on some lines, the result is that of `importHistory`.
+ * its key. If the reader gives up, or the times are out of order, equal, or only on some lines, the result is that of `importHistory`.
  */
 export async function importPacked<Result>(
   bytes: AsyncIterable<Buffer | string>,
@@ -73,7 +75,7 @@ export async function importPacked<Result>(
     return finalize(packed.at(position))
   })
   const keys = new Set<string>()
-  let latestTime = Number.NEGATIVE_INFINITY
+  let latest: Pick<DraftEvent, 'type' | 'time'> | undefined
   let hasTimes: boolean | undefined
   const giveUp = (): void => {
     reader = null
@@ -82,9 +84,10 @@ export async function importPacked<Result>(
   }
   const builder: HistoryBuilder = new HistoryBuilder(file, needs, (event, line, hasTime) => {
     hasTimes ??= hasTime
-    if (reader !== null && (hasTime !== hasTimes || event.time < latestTime || !reader.add(event))) giveUp()
+    const needsOrdering = hasTime !== hasTimes || event.time < (latest ?? event).time || mayStartInTie(event, latest)
+    if (reader !== null && (needsOrdering || !reader.add(event))) giveUp()
     if (reader === null) return builder.keep(event, line, hasTime)
-    latestTime = event.time
+    latest = event
     if (event.key !== null && event.type === 'invoke') keys.add(event.key)
     packed.push(event, line, hasTime)
   })

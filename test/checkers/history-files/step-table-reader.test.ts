@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest'
 import { checkHistoryBytes } from '../../../src/checkers/history-files/check-file.ts'
 import { historyFileModels } from '../../../src/checkers/history-files/checkers-by-model.ts'
 import { withFailAdvice, witnessRestsOnFail } from '../../../src/checkers/history-files/fail-advice.ts'
+import { SeenWrites } from '../../../src/checkers/history-files/seen-writes.ts'
 import { StepTableReader } from '../../../src/checkers/history-files/step-table-reader.ts'
 import { CompactValueTable } from '../../../src/checkers/linearizability/compact-value-table.ts'
 import { BUILT_IN_KV } from '../../../src/checkers/linearizability/register-model.ts'
@@ -52,7 +53,8 @@ describe('a register history that is read into a table', () => {
       const model = random.pick(['kv', 'cas-register', 'cas-register-strict'])
       const { notes: _, ...verdict } = await checkHistoryBytes(fileOf(entries), 'h', model, LIMITS)
       const objects = (await importHistory(fileOf(entries), 'h')).events as readonly HistoryEvent[]
-      const direct = historyFileModels.get(model).check(objects, LIMITS)
+      const { check, semantics } = historyFileModels.get(model)
+      const direct = SeenWrites.of(objects, semantics).weigh(check(objects, LIMITS))
       expect(JSON.stringify(verdict), `seed ${seed}`).toBe(JSON.stringify(witnessRestsOnFail(direct) ? withFailAdvice(direct) : direct))
       seen[verdict.verdict] += 1
     }

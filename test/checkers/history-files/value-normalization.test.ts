@@ -132,7 +132,7 @@ test('the value observed by a failed cas keeps its type', async () => {
 
 test('independent keys keep their types', async () => {
   const text = `0 :invoke :write [1 :a]\n0 :ok :write [1 :a]\n0 :invoke :read ["1" nil]\n0 :ok :read ["1" nil]\n`
-  expect(await checkText(text, 'register')).toMatchObject({ verdict: 'valid', why: expect.stringContaining('2 keys') })
+  expect(await checkText(text, 'register')).toMatchObject({ verdict: 'unknown', why: expect.stringContaining('2 keys') })
 })
 
 test('a list that was read but never written is treated as siblings', async () => {

@@ -145,14 +145,14 @@ describe('order', () => {
   }
   const MOVED = ['the lines of the history were not in time order, so the check sorted them by time']
 
-  test('concatenated logs are sorted by time; on a tie invokes come first and the client gets a new process number', async () => {
+  test('concatenated logs are sorted by time; a client keeps its own order on a tie', async () => {
     const joined = [at(5, 0, 'invoke'), at(7, 0, 'ok'), at(7, 0, 'invoke'), at(9, 0, 'ok'), at(3, 1, 'invoke'), at(7, 1, 'ok')]
-    expect(await order(joined)).toEqual({ order: ['3 1 invoke', '5 0 invoke', '7 2 invoke', '7 0 ok', '7 1 ok', '9 2 ok'], notes: MOVED })
+    expect(await order(joined)).toEqual({ order: ['3 1 invoke', '5 0 invoke', '7 0 ok', '7 0 invoke', '7 1 ok', '9 0 ok'], notes: MOVED })
   })
 
-  test('sorted lines keep their order, ties included; without timestamps the line order is used', async () => {
+  test('operations that touch are concurrent, also in sorted lines; without timestamps the line order is used', async () => {
     expect(await order([at(5, 0, 'invoke'), at(5, 0, 'ok'), at(5, 1, 'invoke')])).toEqual({
-      order: ['5 0 invoke', '5 0 ok', '5 1 invoke'],
+      order: ['5 0 invoke', '5 1 invoke', '5 0 ok'],
       notes: [],
     })
     expect((await order([at(null, 0, 'invoke'), at(null, 0, 'ok')])).order).toEqual(['1000000 0 invoke', '2000000 0 ok'])

@@ -1,4 +1,5 @@
 /** Finds the unknown field that may hold the lock and the fencing token of a write whose `facts` have neither. */
+import { isClient } from '../../../protocol/endpoint-ids.ts'
 import type { DraftEvent } from '../normalization/event-order.ts'
 import type { AbsentField } from './absent-field-error.ts'
 import { type Entry, isFields } from './field-names.ts'
@@ -14,18 +15,25 @@ export class PossibleFences {
   readonly #besideToken = new Set<string>()
   /** The candidates of writes that state no token, each with its first line. */
   readonly #insteadOfToken = new Map<string, number>()
+  readonly #tokens = new Set<unknown>()
+  /** The facts of writes that state no token, each with its first line and its values. */
+  readonly #facts = new Map<string, { readonly line: number; readonly values: Set<unknown> }>()
 
   constructor(lockOperations: readonly string[]) {
     this.#lockOperations = lockOperations
   }
 
   get standIn(): AbsentField | null {
-    const unknown = [...this.#insteadOfToken.keys()].filter((name) => !this.#besideToken.has(name))
-    const line = unknown[0] === undefined ? undefined : this.#insteadOfToken.get(unknown[0])
+    const holdingTokens = [...this.#facts].flatMap(([name, { line, values }]) =>
+      values.isSubsetOf(this.#tokens) ? [[name, line] as const] : [],
+    )
+    const lines = new Map([...this.#insteadOfToken, ...holdingTokens])
+    const unknown = [...lines.keys()].filter((name) => !this.#besideToken.has(name))
+    const line = unknown[0] === undefined ? undefined : lines.get(unknown[0])
     return line === undefined || this.#lockNames.size === 0 ? null : { field: 'facts', unknown, line }
   }
 
-  add({ process, type, f, key, facts }: DraftEvent, entry: Entry): void {
+  add({ process, type, f, key, facts, client = '' }: DraftEvent, entry: Entry): void {
     const isOfLock = this.#lockOperations.includes(f)
     if (isOfLock) this.#lockNames.add(key)
     const own = this.#candidatesOf(entry)
@@ -37,13 +45,17 @@ export class PossibleFences {
     this.#pending.delete(process)
     if (type !== 'ok' || READS.has(f)) return
     const statesToken = isOfLock || facts?.lock !== undefined || facts?.token !== undefined
+    if (isOfLock) this.#tokens.add(facts?.token)
+    if (!statesToken && !isClient(client))
+      for (const [name, value] of Object.entries(facts ?? {}))
+        this.#facts.getOrInsertComputed(`facts.${name}`, () => ({ line: entry.line, values: new Set() })).values.add(value)
     for (const name of candidates) {
       if (statesToken) this.#besideToken.add(name)
       else if (!this.#insteadOfToken.has(name)) this.#insteadOfToken.set(name, entry.line)
     }
   }
 
-  /** A response has many facts that are no fence, such as a version, so a fact counts only if it names a lock. */
+  /** A response has many facts that are no fence, such as a version, so a fact counts here only if it names a lock. */
   #candidatesOf({ fields, unknown }: Entry): readonly string[] {
     // Jepsen's `index` is the number of the entry.
     const stated = unknown.filter((name) => name !== 'index' && fields[name] !== null)

@@ -1,0 +1,90 @@
+/** Histories whose times are equal, or whose reads show no write. */
+import { Readable } from 'node:stream'
+import { expect, test } from 'vitest'
+import { checkHistoryBytes } from '../../../src/checkers/history-files/check-file.ts'
+
+/** An operation is its process, name, value, start and end. */
+const eventsOf = ([process, f, value, from, to]) => [
+  { process, type: 'invoke', f, key: 'a', value: f === 'get' ? null : value, time: from * 1e6 },
+  { process, type: 'ok', f, key: 'a', value, time: to * 1e6 },
+]
+
+async function verdictOf(operations, model = 'kv') {
+  const lines = operations.flatMap(eventsOf).map((event) => `${JSON.stringify(event)}\n`)
+  return (await checkHistoryBytes(Readable.from(lines), 'history', model)).verdict
+}
+
+const LATER_READ = [9, 'get', 1, 50, 51]
+
+test.each([
+  ['another process', 1, 'valid'],
+  ['the writer', 0, 'invalid'],
+])('a read of %s that begins as a write ends may miss it only then, in any order of the lines', async (_, reader, verdict) => {
+  const [write, read] = [
+    [0, 'put', 1, 1, 2],
+    [reader, 'get', null, 2, 3],
+  ]
+  expect([await verdictOf([write, read, LATER_READ]), await verdictOf([LATER_READ, write, read])]).toEqual([verdict, verdict])
+})
+
+test('two clients that both go on at the same time are concurrent with each other', async () => {
+  const [first, second] = [
+    [0, 'put', 1, 1, 2],
+    [1, 'get', null, 1, 2],
+  ]
+  expect(await verdictOf([first, [0, 'get', 1, 2, 3], second, [1, 'get', null, 2, 3], LATER_READ])).toBe('valid')
+})
+
+test.each([
+  [
+    'kv',
+    [
+      [0, 'get', null, 1, 2],
+      [0, 'put', 1, 3, 4],
+    ],
+    'unknown',
+  ],
+  [
+    'kv',
+    [
+      [0, 'put', 1, 1, 2],
+      [0, 'cas', [1, 2], 3, 4],
+    ],
+    'valid',
+  ],
+  [
+    'kv',
+    [
+      [0, 'put', 1, 1, 2],
+      [0, 'del', null, 3, 4],
+      [0, 'get', null, 5, 6],
+    ],
+    'valid',
+  ],
+  [
+    'list-append',
+    [
+      [
+        0,
+        'txn',
+        [
+          ['append', 'x', 1],
+          ['r', 'x', [1]],
+        ],
+        1,
+        2,
+      ],
+    ],
+    'unknown',
+  ],
+  [
+    'list-append',
+    [
+      [0, 'txn', [['append', 'x', 1]], 1, 2],
+      [0, 'txn', [['r', 'x', [1]]], 3, 4],
+    ],
+    'valid',
+  ],
+])('%s needs an answer that shows a write: %j is %s', async (model, operations, verdict) => {
+  expect(await verdictOf(operations, model)).toBe(verdict)
+})
