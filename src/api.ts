@@ -13,7 +13,7 @@ export { assertProtocol } from './api/assert-protocol.ts'
 export { TransactionFailure } from './api/run-transaction.ts'
 export { LabFailure }
 
-const HISTORY_OPTIONS = ['model', 'consistency', 'assume', 'total', 'strict'] satisfies (keyof Api.CheckHistoryOptions)[]
+const HISTORY_OPTIONS = ['model', 'consistency', 'assume', 'total', 'timeUnit', 'strict'] satisfies (keyof Api.CheckHistoryOptions)[]
 const EVENT_NAMES = ['event', 'health', 'fault'] satisfies Parameters<Api.LabHandle['on']>[0][]
 
 export const openLab: typeof Api.openLab = async (options = {}, ...more: unknown[]) => {
@@ -72,15 +72,15 @@ export const openLab: typeof Api.openLab = async (options = {}, ...more: unknown
 export const checkHistory: typeof Api.checkHistory = async (path, given) => {
   checkOptionNames('checkHistory', given, HISTORY_OPTIONS)
   const { model, strict = true, ...options } = given
-  const [{ checkHistoryBytes }, { readHistoryBytes }, { findHistory }, { exitWithWarnings }] = await Promise.all([
+  const [{ checkHistoryBytes }, { readHistoryBytes }, { findHistory }, { conclude }] = await Promise.all([
     import('./checkers/history-files/check-file.ts'),
     import('./history/history-loader.ts'),
     import('./report/history-lookup.ts'),
-    import('./report/exit-codes.ts'),
+    import('./verdict/conclusion.ts'),
   ])
   const file = findHistory(process.cwd(), path)
   const result = await checkHistoryBytes(readHistoryBytes(file), file, model, undefined, options)
   const { warnings = [] } = result
-  if (result.verdict !== 'valid' || exitWithWarnings(exit.passed, { warnings, strict }) === exit.passed) return result
+  if (result.verdict !== 'valid' || conclude({ codes: [], warnings, strict }) === exit.passed) return result
   return { ...result, verdict: 'unknown', why: warnings.map(({ message }) => message).join('; ') }
 }

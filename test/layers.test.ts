@@ -41,6 +41,7 @@ const LAYERS: readonly (readonly string[])[] = [
   ['modes'],
   ['modes/*/sim', 'modes/*/process-main', 'protocol-sim'],
   ['sim', 'cluster', 'report'],
+  ['verdict'],
   ['workload', 'checkers', 'events'],
   ['history', 'network'],
   ['runtime'],
@@ -60,7 +61,7 @@ const BUILT_ON_RAFT = ['sharded', 'shared']
 const SERVER_MODES = ['etcd', 'redis', 'postgres', 'service']
 const MODE_AGNOSTIC = /^(?:sim|checkers|history|lab|language|runner|chaos|workload|runtime)\//
 const PURE =
-  /^(?:util\/(?!io\/)|protocol\/|simulated-host\/(?!clocks)|models\/|modes\/(?!jobs\/task-runner\/|\w+\/process-main\.ts)|user-protocol\/(?!process-main\.ts)|runtime\/node\/|language\/|application\/|secrets\/(?!program-output))/
+  /^(?:util\/(?!io\/)|verdict\/|protocol\/|simulated-host\/(?!clocks)|models\/|modes\/(?!jobs\/task-runner\/|\w+\/process-main\.ts)|user-protocol\/(?!process-main\.ts)|runtime\/node\/|language\/|application\/|secrets\/(?!program-output))/
 const IMPURE = /\bMath\s*(?:\.|\?\.|\[\s*['"])\s*random\b|\{[^}]*\brandom\b[^}]*\}\s*=\s*Math\b|\b(?:Date|performance)\.now\(|'node:/
 
 const sources: Sources = Object.fromEntries(

@@ -15,7 +15,7 @@ function onRealProcesses(lab: Lab): HostedLab {
   return {
     lab,
     takeBaseline: async () => (await import('../lab/checks/recovery/baseline.ts')).takeBaseline(lab.run, 'reads', lab.stopped),
-    findViolations: async (modeChecks) => (await import('../runner/program-checks.ts')).violationsUnknownToProgram(lab, modeChecks),
+    findUnpassedChecks: async (modeChecks) => (await import('../runner/program-checks.ts')).unpassedFinalChecks(lab, modeChecks),
     run: (work) => work(),
     waitForCaller: () => {},
     simulation: () => null,

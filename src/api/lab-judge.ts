@@ -72,8 +72,10 @@ export class LabJudge {
 
   async #checkCluster(): Promise<void> {
     if (this.#violated !== null || this.#host.lab.stopped.aborted) return
-    const [first] = await this.#host.findViolations(this.#modeChecks)
-    if (first !== undefined) this.#fail(`the final check "${first.name}" to pass`, first.why)
+    for (const { name, verdict, why } of await this.#host.findUnpassedChecks(this.#modeChecks)) {
+      if (verdict === 'unknown') this.#undecided.push(`the final check "${name}" is undecided: ${why}`)
+      else this.#fail(`the final check "${name}" to pass`, why)
+    }
   }
 
   #fail(expected: string, actual: string): void {

@@ -1,5 +1,7 @@
 /** Decides whether a lab of the TypeScript API has failed when it closes, and makes sure that the caller learns of it. */
 import type * as Api from '../api-types.ts'
+import { exit } from '../util/exit-code-table.ts'
+import { conclude } from '../verdict/conclusion.ts'
 import { labFailureOf } from './lab-failure.ts'
 import type { LabEnding } from './lab-thread-messages.ts'
 
@@ -42,9 +44,10 @@ export class LabVerdict {
 }
 
 function failureOf({ violated, undecided }: LabEnding, warnings: readonly Api.LabWarning[], isStrict: boolean): Error | null {
+  const codes = [violated === null ? exit.passed : exit.failed, ...undecided.map(() => exit.unknown)]
+  if (conclude({ codes, warnings, strict: isStrict }) === exit.passed) return null
   if (violated !== null) return labFailureOf(violated)
   const reasons = [...undecided, ...(isStrict ? warnings.map(({ message }) => message) : [])]
-  if (reasons.length === 0) return null
   const message = ['the lab has no verdict:', ...reasons].join('\n  ')
   return Object.assign(new Error(message), { code: 'unknown' as const, warnings: [...warnings] }) satisfies Api.NoVerdict
 }

@@ -10,7 +10,7 @@ import { formatAnswerTable } from '../language/answers/answer-format.ts'
 import { commandNameOfLine } from '../language/command-classification.ts'
 import { givesVerdict } from '../language/command-effect.ts'
 import { mayStillHappenSuffix, namesCommand } from '../language/line-effect.ts'
-import { combineExitCodes, exitOfError } from '../report/exit-codes.ts'
+import { exitOfError } from '../report/exit-codes.ts'
 import { DOUBLE_INTERRUPT_MS, isQuitCommand, normaliseInputLine } from '../tui/prompt/input-conventions.ts'
 import { exitSummaryOf, newSessionCounts } from '../tui/session/exit-summary.ts'
 import { isUsageError, type LabPort } from '../tui/session/lab-interface.ts'
@@ -20,6 +20,7 @@ import { messageOf } from '../util/error-message.ts'
 import { exit } from '../util/exit-code-table.ts'
 import { EnvironmentFailure } from '../util/io/environment-errors.ts'
 import { printable } from '../util/text-width.ts'
+import { conclude } from '../verdict/conclusion.ts'
 import { type CliContext, printLine, printLines } from './context.ts'
 
 /** Maximum number of concurrent `&` commands. At the limit, the next line waits for one to finish. */
@@ -33,8 +34,12 @@ function isAsserting(line: string): boolean {
   return namesCommand(line, givesVerdict) || ['always', 'run'].includes(commandNameOfLine(line))
 }
 
-function stoppedAnswer(line: string): Answer {
-  return { status: 'unknown', code: 'stopped', text: `you interrupted the command${mayStillHappenSuffix(line)}`, ms: 0 }
+/** A script that asks for a file must not end with 0 without it. */
+const WRITING_COMMANDS = ['save', 'report']
+
+function stoppedAnswer(line: string, hasLabFailed: boolean): Answer {
+  const why = hasLabFailed ? 'the lab stopped before the command ended' : 'you interrupted the command'
+  return { status: 'unknown', code: 'stopped', text: `${why}${mayStillHappenSuffix(line)}`, ms: 0 }
 }
 
 export interface LineModeOptions {
@@ -127,7 +132,7 @@ class LineSession {
   }
 
   get code(): number {
-    return combineExitCodes(this.#exitCodes)
+    return conclude({ codes: this.#exitCodes })
   }
 
   async handleLine(typed: string): Promise<void> {
@@ -219,7 +224,7 @@ class LineSession {
     try {
       const stopped = new Promise<null>((resolve) => abort.signal.addEventListener('abort', () => resolve(null), { once: true }))
       const answer = await Promise.race([this.#options.lab.do(text, { signal: abort.signal, blocksInput: true }), stopped])
-      this.#printAnswer(text, answer ?? stoppedAnswer(text))
+      this.#printAnswer(text, answer ?? stoppedAnswer(text, this.#hasReportedError))
     } catch (error) {
       if (!isUsageError(error)) throw error
       this.#tally.refused++
@@ -236,8 +241,9 @@ class LineSession {
     // The table, the note and the advice are printed as comments, so that scripts that parse answers can ignore them.
     const remarks = [formatAnswerTable(answer) ?? [], answer.note ?? [], answer.advice ?? []].flat()
     if (remarks.length > 0) this.#print(remarks.map((remark) => `# ${printable(remark)}`))
-    if (answer.status === 'ok' || !isAsserting(text)) return
-    this.#exitCodes.push(answer.status === 'unknown' ? exit.unknown : exit.failed)
+    if (answer.status === 'ok') return
+    if (isAsserting(text)) this.#exitCodes.push(answer.status === 'unknown' ? exit.unknown : exit.failed)
+    else if (WRITING_COMMANDS.includes(commandNameOfLine(text))) this.#exitCodes.push(exit.environment)
   }
 
   #print(lines: readonly string[]): void {

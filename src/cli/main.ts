@@ -60,7 +60,7 @@ async function runCommand(argv: readonly string[], baseContext: CliContext): Pro
     const watched = commandToWatch(words, context)
     if (watched !== undefined) return await (await import('./watch/watcher.ts')).watchCommand(context, watched, words)
     pending = await claimResults(words, context)
-    const code = await dispatch(words, context)
+    const code = await dispatch(words, context, pending)
     pending?.finish()
     return code
   } catch (thrown) {
@@ -102,7 +102,7 @@ async function claimResults(argv: readonly string[], context: CliContext): Promi
   return new (await import('./output/pending-results.ts')).PendingResults(files, context.env)
 }
 
-async function dispatch(argv: readonly string[], context: CliContext): Promise<number> {
+async function dispatch(argv: readonly string[], context: CliContext, pending: PendingResults | null = null): Promise<number> {
   const taken = detectSwallowedFlags(argv, context.env)
   if (taken !== null) throw new UsageError(taken)
   const first = argv[0] ?? ''
@@ -136,6 +136,7 @@ async function dispatch(argv: readonly string[], context: CliContext): Promise<n
     checkWorkingDirectory()
     const { outputs, inputs } = filesNamedBy(command, words.slice(1))
     guardOutputs(outputs, inputs)
+    pending?.begin()
     if (command === program || THREADED_COMMANDS.has(command.name())) checkResourceLimits()
   })
   await program.parseAsync(words, { from: 'user' })

@@ -1,9 +1,10 @@
 /** The steps of `splitbrain mark` that all kinds of key share: guard the table, take the slice, skip what is marked, run, and total. */
-import { combineExitCodes } from '../report/exit-codes.ts'
+
 import type { CiSlice } from '../util/ci-slice.ts'
 import { exit } from '../util/exit-code-table.ts'
 import { guardOutputs } from '../util/io/output-guard.ts'
 import { outputKinds } from '../util/io/output-kinds.ts'
+import { conclude } from '../verdict/conclusion.ts'
 import { type WithWords, warningsOfEqualWords } from './hand-in-words.ts'
 import type { Fingerprinted, LabName, MarkRequest, MarkResult, StudentMarked, StudentName } from './marking-types.ts'
 import { type FoundWork, warningsAbout } from './submissions/unmarked-entries.ts'
@@ -83,7 +84,7 @@ export async function markClass(
     students: students.size,
     alreadyMarked: new Set(handIns.map(({ student }) => student)).size - students.size,
     warnings: [...warnings, ...copyWarnings],
-    code: signal.aborted ? exit.interrupted : combineExitCodes(results.map((result) => exitCodeOf(result, request))),
+    code: signal.aborted ? exit.interrupted : conclude({ codes: results.map((result) => exitCodeOf(result, request)) }),
     ms: performance.now() - startedMs,
   }
 }

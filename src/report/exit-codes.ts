@@ -1,17 +1,8 @@
 /** Derives exit codes from results and errors. */
 import { isLimit } from '../user-protocol/protocol-errors.ts'
 import { type ExitCode, exit } from '../util/exit-code-table.ts'
+import { conclude } from '../verdict/conclusion.ts'
 import type { CaseStatus, CheckResult, Incident, RunResult, SuiteResult } from './result.ts'
-import { selectionWarningsOf } from './run-warnings.ts'
-
-/** Exit codes from highest to lowest priority, for combining several into one. A code not listed here still ranks above `passed`. */
-const PRECEDENCE: readonly number[] = [exit.interrupted, exit.usage, exit.environment, exit.failed, exit.unknown, exit.timeLimit]
-
-/** Returns the code with the highest priority. For example, an interruption outranks a failure. */
-export function combineExitCodes(codes: readonly number[]): number {
-  for (const code of PRECEDENCE) if (codes.includes(code)) return code
-  return codes.find((code) => code !== exit.passed) ?? exit.passed
-}
 
 const EXIT_OF_STATUS: Readonly<Record<CaseStatus, ExitCode>> = { ...exit, skipped: exit.passed }
 
@@ -31,23 +22,13 @@ export function hasStrictWarning({ warnings = [], strict }: Pick<SuiteResult, 'w
   return strict === true && warnings.length > 0
 }
 
-/** A warning takes away only a pass. Every other outcome says more: a lab that reaches its time limit also leaves faults unstruck. */
-function withoutPass(code: number): number {
-  return code === exit.passed ? exit.unknown : code
-}
-
-/** Returns the exit code of a run whose checks gave this code. This is the only effect of strictness. */
-export function exitWithWarnings(code: number, run: { readonly warnings?: readonly unknown[]; readonly strict?: boolean }): number {
-  return run.strict === true && (run.warnings ?? []).length > 0 ? withoutPass(code) : code
-}
-
 export function exitOfSuite(suite: SuiteResult): number {
   const codes: number[] = suite.cases.map((one) => EXIT_OF_STATUS[one.status])
   codes.push(...suite.checks.map((check) => EXIT_OF_STATUS[statusOfCheck(check)]))
   if (unexplainedIncidents(suite).length > 0) codes.push(exit.failed)
   if (suite.cut === 'time-limit') codes.push(exit.timeLimit)
   if (suite.cut === 'interrupted') codes.push(exit.interrupted)
-  return exitWithWarnings(combineExitCodes(codes), suite)
+  return conclude({ codes, warnings: suite.warnings, strict: suite.strict })
 }
 
 /** Returns the word for how a suite ended, such as `passed`, `failed` or `skipped`. */
@@ -62,13 +43,13 @@ export function countSuites({ suites }: Pick<RunResult, 'suites'>, label: 'passe
 export function exitOfRun(run: RunResult): number {
   // A run that skipped everything has shown nothing, so it must not pass. One part of a split CI run may, since `join` judges the whole.
   const ranNothing = run.suites.length > 0 && countSuites(run, 'skipped') === run.suites.length && run.shards?.length !== 1
-  const code = combineExitCodes([
+  const codes = [
     ...(ranNothing ? [exit.environment] : []),
     ...run.suites.map(exitOfSuite),
     ...(run.unwritten === undefined ? [] : [exit.environment]),
     ...(run.missing === undefined ? [] : [exit.unknown]),
-  ])
-  return selectionWarningsOf(run).some(({ strict }) => strict) ? withoutPass(code) : code
+  ]
+  return conclude({ codes, warnings: run.warnings, strict: run.strict })
 }
 
 export function exitCodeLabel(code: number): string {

@@ -1,7 +1,7 @@
 /** The warnings of `sim`, `explore` and `chaos` about a protocol that was run, but not tested. */
 
 import { exit } from '../util/exit-code-table.ts'
-import { exitWithWarnings } from './exit-codes.ts'
+import { conclude } from '../verdict/conclusion.ts'
 import { NO_VERDICT_WHEN_STRICT, warningLine } from './formats/scope-phrases.ts'
 import type { LabWarning } from './warning.ts'
 
@@ -25,7 +25,7 @@ export interface WarningOutput {
 
 /** Prints the warnings of a run whose checks gave this exit code, and returns the run's exit code. */
 export function reportWarnings(code: number, warnings: readonly LabWarning[], { strict = true, print }: WarningOutput): number {
-  const final = exitWithWarnings(code, { warnings, strict })
+  const final = conclude({ codes: [code], warnings, strict })
   for (const warning of warnings) print(warningLine(warning))
   if (code === exit.passed && final !== code) print(NO_VERDICT_WHEN_STRICT)
   return final

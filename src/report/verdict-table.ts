@@ -1,8 +1,9 @@
 /** Builds a run's verdict table: a row per lab and a column per mode. A lab that ran in several modes also gets a row per checker. */
 
 import { plural } from '../util/plural.ts'
+import { conclude } from '../verdict/conclusion.ts'
 import { closingVerdicts } from './closing-verdicts.ts'
-import { combineExitCodes, exitCodeLabel, exitOfSuite, suiteLabel } from './exit-codes.ts'
+import { exitCodeLabel, exitOfSuite, suiteLabel } from './exit-codes.ts'
 import { titleWithSimulation } from './formats/simulation-phrases.ts'
 import type { RunResult, SuiteResult } from './result.ts'
 import { runName } from './run-name.ts'
@@ -133,6 +134,6 @@ export function resultCell(suites: readonly SuiteResult[]): string {
   if (first === undefined) return '–'
   if (suites.length === 1 || suites.every(({ skipped }) => skipped !== undefined)) return suiteLabel(first)
   const exits = suites.map(exitOfSuite)
-  const worst = combineExitCodes(exits)
+  const worst = conclude({ codes: exits })
   return `${exitCodeLabel(worst)} (${exits.filter((code) => code === worst).length} of ${suites.length})`
 }

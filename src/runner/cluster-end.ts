@@ -5,10 +5,10 @@ import { warnIfFaultUnjudged } from '../lab/expect/warnings/stale-evidence.ts'
 import { testAssumedClaims } from '../lab/expect/warnings/unconfirmed-health.ts'
 import type { Lab } from '../lab/lab.ts'
 import type { LabRun } from '../language/lab-file/lab-file-types.ts'
-import { finalChecksOf, INVARIANTS_CHECK } from '../protocol/mode-checks.ts'
+import { INVARIANTS_CHECK } from '../protocol/mode-checks.ts'
 import type { CheckResult } from '../report/result.ts'
 import { beforeLine } from './early-end.ts'
-import { checkCluster } from './final-checks.ts'
+import { checkCluster, intendsBrokenRules } from './final-checks.ts'
 
 const POLL_MS = 20
 
@@ -91,11 +91,4 @@ async function brokenLiveCheck({ run }: Lab): Promise<CheckResult[]> {
   run.history.settle()
   const verdict = await run.sceneTracker.checkHistoryNow()
   return verdict?.verdict === 'invalid' ? [{ name: LIVE_CHECK, ...verdict, passed: false }] : []
-}
-
-/** The mode's rules exist to keep its guarantees, so a lab that breaks one of those on purpose may break the rules too. */
-function intendsBrokenRules({ run: { mode, options }, session, services }: Lab, { isSavedAttack }: LabRun): boolean {
-  // A student does not choose the settings that let a rule break, and is judged by the checks of the key.
-  if (options.isChallenge || isSavedAttack || services.isMarking === true) return true
-  return [INVARIANTS_CHECK, ...finalChecksOf(mode)].some((name) => session.statedViolations.has(name))
 }

@@ -16,9 +16,9 @@ import type { ParsedCommand } from '../language/command-ast.ts'
 import { innermostCommand } from '../language/command-classification.ts'
 import type { LabRun } from '../language/lab-file/lab-file-types.ts'
 import { NOTHING_LOST } from '../models/id-workload.ts'
-import { ACTIONS_RECOVER, INVARIANTS_CHECK } from '../protocol/mode-checks.ts'
+import { ACTIONS_RECOVER, finalChecksOf, INVARIANTS_CHECK } from '../protocol/mode-checks.ts'
 import type { CheckResult } from '../report/result.ts'
-import { judgeCheck } from './check-judgement.ts'
+import { judgeCheck } from '../verdict/final-check.ts'
 import { resultsInTime } from './check-timeout.ts'
 import { checkTermination } from './recovery-liveness-check.ts'
 import { noteCluster } from './result-notes.ts'
@@ -145,7 +145,7 @@ async function runDataCheck(end: ClusterEnd, name: string, isDestroyed: boolean)
   const judgement = judgeCheck(verdict.verdict, {
     expectsViolation: expectsViolation(run, labRun, name),
     hasShownViolation: isStatedViolation(lab, name),
-    judgesBug: name === INVARIANTS_CHECK && hasExcusedBug,
+    judgesBug: name === INVARIANTS_CHECK && hasExcusedBug && intendsBrokenRules(lab, labRun),
     isIdle,
     isUnreadable: isDestroyed && isStatedViolation(lab, 'termination'),
   })
@@ -220,4 +220,11 @@ export function expectsViolation({ options }: Run, labRun: LabRun, checker: stri
 function commandsSinceReset({ parts }: LabRun): readonly ParsedCommand[] {
   const commands = parts.flatMap((part) => (part.kind === 'lab' ? part.steps.map(({ command }) => command) : []))
   return commands.slice(commands.findLastIndex((command) => innermostCommand(command).name === 'reset') + 1)
+}
+
+/** The mode's rules exist to keep its guarantees, so a lab that breaks one of those on purpose may break the rules too. */
+export function intendsBrokenRules({ run: { mode, options }, session, services }: Lab, { isSavedAttack }: LabRun): boolean {
+  // A student does not choose the settings that let a rule break, and is judged by the checks of the key.
+  if (options.isChallenge || isSavedAttack || services.isMarking === true) return true
+  return [INVARIANTS_CHECK, ...finalChecksOf(mode)].some((name) => session.statedViolations.has(name))
 }

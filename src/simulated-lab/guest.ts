@@ -21,8 +21,8 @@ export async function takeBaseline({ run, stopped }: Lab): Promise<void> {
   return (await import('../lab/checks/recovery/baseline.ts')).takeBaseline(run, 'reads', stopped)
 }
 
-export async function violationsUnknownToProgram(lab: Lab, modeChecks: boolean): Promise<readonly CheckResult[]> {
-  return (await import('../runner/program-checks.ts')).violationsUnknownToProgram(lab, modeChecks)
+export async function unpassedFinalChecks(lab: Lab, modeChecks: boolean): Promise<readonly CheckResult[]> {
+  return (await import('../runner/program-checks.ts')).unpassedFinalChecks(lab, modeChecks)
 }
 
 export async function runLab(task: PortableLabTask, report: (event: RunEvent) => void, signal: AbortSignal): Promise<LabTaskOutcome> {

@@ -22,7 +22,7 @@ export interface HostedLab {
   /** Counts the nodes that serve reads. A program could notice a write of the lab's own. Call it inside `run`. */
   takeBaseline(): Promise<void>
   /** Makes the final checks on the lab's computer. Call it inside `run`. */
-  findViolations(modeChecks: boolean): Promise<readonly CheckResult[]>
+  findUnpassedChecks(modeChecks: boolean): Promise<readonly CheckResult[]>
   simulation(): Required<Simulation> | null
   /** Calls the listener if the computer has to stop. All calls then reject with `code: 'environment'`. */
   onFailure(listener: () => void): void
@@ -50,7 +50,7 @@ export async function openLockStepLab(request: LabRequest, timing: number, ping:
       lab,
       run,
       takeBaseline: () => guest.takeBaseline(lab),
-      findViolations: (modeChecks) => guest.violationsUnknownToProgram(lab, modeChecks),
+      findUnpassedChecks: (modeChecks) => guest.unpassedFinalChecks(lab, modeChecks),
       waitForCaller: () => lockStep.waitForCaller(),
       simulation: () => ({ timing, hash: computer.hash }),
       onFailure: (listener) => void computer.failure.then(listener),

@@ -27,6 +27,24 @@ test('close rejects once if an always rule was violated', async () => {
   expect(result).toMatchObject({ printed: [['expectation', 'resolved']], exitCode: 0 })
 })
 
+test('close makes the final checks of a lab file, whatever the program has been told', async () => {
+  const { printed } = await runProgram(`
+    const LOSS = ['put a 1', 'powercut all lose-all', 'restart all', 'expect healthy within 10s']
+    const cases = [
+      [LOSS, (lab) => lab.check('nothing-lost')],
+      [LOSS, (lab) => lab.expect('not nothing-lost')],
+      [['put a 1', 'wipe all', 'restart all']],
+      [['kill all', 'put a 1 timeout=100ms']],
+    ]
+    for (const [lines, last] of cases) {
+      const lab = await openLab({ nodes: 3, simulated: true, settings: lines === LOSS ? { sync: 'never' } : {} })
+      for (const line of lines) await lab.do(line)
+      await last?.(lab)
+      print(await outcomeOf(lab.close))
+    }`)
+  expect(printed).toEqual(['expectation', 'resolved', 'unknown', 'unknown'])
+})
+
 test('a mistake in a call is an error whatever strict says, and a fault that never struck costs only a strict lab its verdict', async () => {
   const { printed } = await runProgram(`
     print(await outcomeOf(() => openLab({ ...options, strict: false, mod: 'dynamo' })))

@@ -85,6 +85,7 @@ test('a program can acquire a lock and consume a queue', async () => {
     expect(await c1.lock('printer', { for: '60s', timeout: '10s' })).toMatchObject({ status: 'ok', facts: { token: 1, holder: 'c1' } })
     expect(await c2.lock('printer')).toMatchObject({ status: 'fail', code: 'held', facts: { token: 1, holder: 'c1' } })
     expect(await c2.put('file', 'x', { fence: 'printer:2' })).toMatchObject({ status: 'fail', code: 'old-token' })
+    expect(await c1.put('file', 'y', { fence: 'printer:1' })).toMatchObject({ status: 'ok' })
     expect(await c1.unlock('printer')).toMatchObject({ status: 'ok' })
     await c2.push('jobs', 'resize 7')
     const { facts = {} } = await c1.take('jobs', { for: '60s' })

@@ -67,7 +67,9 @@ async function mistakesIn(markdown: string) {
 
 /** The examples of these pages search for bugs, or run long labs. */
 const LONG_PAGES = [
-  ...['chaos', 'ci', 'faults', 'protocol', 'protocol-rules', 'protocol-screen', 'simulator', 'zones'].map((name) => `guides/${name}.md`),
+  ...['browser', 'chaos', 'ci', 'debugger', 'faults', 'protocol', 'protocol-rules', 'protocol-screen', 'simulator', 'zones'].map(
+    (name) => `guides/${name}.md`,
+  ),
   'modes/dynamo.md',
   'teaching/authoring.md',
   'teaching/marking.md',

@@ -49,6 +49,7 @@ export const TESTS_OF = {
   'src/tui': ['terminal', 'play', 'replay', 'suspend'],
   'src/user-protocol': ['loader', 'protocol-sim', 'assert-protocol', 'exercises', 'cli/chaos', 'earlier-releases'],
   'src/util': [ALL],
+  'src/verdict': ['report', 'runner', 'lab/expect', 'checkers', 'api-warnings'],
   'src/workload': ['lab/commands', 'lab/expect', 'lab/health'],
   bin: ['cli', 'package'],
   docs: ['docs', 'user-protocol/adapter-guides', 'course/tutorials'],

@@ -1,6 +1,7 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { combineExitCodes, exitOfError, exitOfRun, exitOfSuite } from '../../src/report/exit-codes.ts'
+import { exitOfError, exitOfRun, exitOfSuite } from '../../src/report/exit-codes.ts'
+import { conclude } from '../../src/verdict/conclusion.ts'
 import { block, check, failedBlock, run, suite } from './result-fixtures.ts'
 
 describe('exit code precedence: 130, 2, 3, 1, 4, 124', () => {
@@ -9,15 +10,15 @@ describe('exit code precedence: 130, 2, 3, 1, 4, 124', () => {
   it('the code with the highest precedence wins, regardless of position', async () => {
     await fc.assert(
       fc.property(fc.array(fc.constantFrom(...order), { minLength: 1, maxLength: 8 }), (codes) => {
-        expect(combineExitCodes(codes)).toBe(order.find((code) => codes.includes(code)))
+        expect(conclude({ codes })).toBe(order.find((code) => codes.includes(code)))
       }),
     )
   })
 
   it('an empty list gives 0, and an unknown code is preserved', () => {
-    expect(combineExitCodes([])).toBe(0)
-    expect(combineExitCodes([0, 77])).toBe(77)
-    expect(combineExitCodes([77, 124])).toBe(124)
+    expect(conclude({ codes: [] })).toBe(0)
+    expect(conclude({ codes: [0, 77] })).toBe(77)
+    expect(conclude({ codes: [77, 124] })).toBe(124)
   })
 })
 

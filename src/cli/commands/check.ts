@@ -6,8 +6,7 @@ import type { Verdict } from '../../checkers/checker.ts'
 import { formatCycle, formatMeasurements, formatWitnessEvents } from '../../checkers/explain/verdict-format.ts'
 import { checkInSubprocess } from '../../checkers/history-files/check-in-subprocess.ts'
 import { historyModelNames as models } from '../../checkers/history-files/checkers-by-model.ts'
-import { type ModelOptions, validateModelOptions } from '../../checkers/history-files/model-options.ts'
-import { exitWithWarnings } from '../../report/exit-codes.ts'
+import { type ModelOptions, type TimeUnit, validateModelOptions } from '../../checkers/history-files/model-options.ts'
 import { NO_VERDICT_WHEN_STRICT, warningLine } from '../../report/formats/scope-phrases.ts'
 import { findHistory } from '../../report/history-lookup.ts'
 import { pathShortener } from '../../report/sharing/relative-paths.ts'
@@ -15,6 +14,7 @@ import { exit } from '../../util/exit-code-table.ts'
 import { writeFileAtomically } from '../../util/io/atomic-write.ts'
 import { isFolder } from '../../util/io/is-folder.ts'
 import { UsageError } from '../../util/usage-error.ts'
+import { conclude } from '../../verdict/conclusion.ts'
 import { type CliContext, printLine } from '../context.ts'
 import type { StrictFlag } from '../flags/strict-flags.ts'
 import { unknownWordMessage } from '../spelling-suggestions.ts'
@@ -26,6 +26,7 @@ export interface CheckFlags extends StrictFlag {
   readonly consistency?: readonly string[]
   readonly assume?: readonly string[]
   readonly total?: string
+  readonly timeUnit?: TimeUnit
   readonly report?: string
 }
 
@@ -36,13 +37,14 @@ export interface CheckFlags extends StrictFlag {
 export async function checkCommand(
   context: CliContext,
   history: string,
-  { model, consistency, assume, total, report, strict = true }: CheckFlags,
+  { model, consistency, assume, total, timeUnit, report, strict = true }: CheckFlags,
 ): Promise<number> {
   if (!models.includes(model)) throw new UsageError(`${unknownWordMessage('model', model, models)} (${models.join(', ')})`)
   const options: ModelOptions = {
     ...(consistency !== undefined && { consistency }),
     ...(assume !== undefined && { assume: assume.filter((name) => name !== 'none') }),
     ...(total !== undefined && { total }),
+    ...(timeUnit !== undefined && { timeUnit }),
   }
   validateModelOptions(model, options)
   if (report !== undefined) validateReportPath(report)
@@ -55,7 +57,7 @@ export async function checkCommand(
     printLine(context.stdout, row)
   const { warnings = [] } = verdict
   for (const warning of warnings) printLine(context.stderr, warningLine(warning))
-  const code = exitWithWarnings(EXIT_CODES[verdict.verdict], { warnings, strict })
+  const code = conclude({ codes: [EXIT_CODES[verdict.verdict]], warnings, strict })
   if (code !== EXIT_CODES[verdict.verdict]) printLine(context.stderr, `? ${NO_VERDICT_WHEN_STRICT}`)
   if (report !== undefined) {
     const { renderHistoryPage } = await import('../../report/page/history-page.ts')

@@ -6,6 +6,7 @@ import { explore, findUsageProblem, formatCount, programToExplore } from '../../
 import { describeIncomplete, exploreReportOf } from '../../explore/output/explore-report.ts'
 import { unexploredRules } from '../../explore/output/explore-warnings.ts'
 import type { Search } from '../../explore/search.ts'
+import { NOTHING_LOST } from '../../models/id-workload.ts'
 import { packageVersion } from '../../package.ts'
 import { isMachineMode, type MachineMode, needsMachinesMessage } from '../../protocol/machine-mode.ts'
 import type { Mode, Settings } from '../../protocol/mode.ts'
@@ -16,6 +17,7 @@ import type { SimReport } from '../../sim/cli/json-report.ts'
 import type { SimCommandArgs } from '../../sim/cli/sim-command.ts'
 import type { Program } from '../../user-protocol/resolved-definition.ts'
 import { findSettingsConflict, withSettings } from '../../user-protocol/settings.ts'
+import { exit } from '../../util/exit-code-table.ts'
 import { setFlag, shellQuote } from '../../util/io/command-hint.ts'
 import { IS_INSPECTOR_OPEN } from '../../util/io/inspector-state.ts'
 import { UsageError } from '../../util/usage-error.ts'
@@ -82,8 +84,9 @@ export async function exploreCommand(
     if (incomplete !== undefined) print(describeIncomplete(incomplete))
     for (const line of lines) print(line)
     const hasJudgedNothing = outcome.warnings?.includes(NOTHING_JUDGED) === true
-    const maySeedsJudge = unexploredRules(program).length > 0 || incomplete?.limit === 'states'
-    const needsSeeds = hasJudgedNothing && maySeedsJudge && start === undefined
+    const hasUnsearched =
+      unexploredRules(program).some((name) => hasJudgedNothing || name !== NOTHING_LOST) || incomplete?.limit === 'states'
+    const needsSeeds = outcome.code === exit.passed && hasUnsearched && start === undefined
     const subject = { nodes: flags.nodes, settings: setFlags.length > 0 ? settings : undefined, bug: bug === 'none' ? undefined : bug }
     const seeds = needsSeeds ? await judgeBySeeds(context, mode, { ...subject, strict, signal, print }) : null
     const own = (outcome.warnings ?? []).filter((warning) => seeds === null || warning !== NOTHING_JUDGED)
@@ -111,13 +114,13 @@ export async function exploreCommand(
   })
 }
 
-/** Tests a protocol whose rules the search cannot evaluate, such as guarantees, or whose first answer is too deep for it. */
+/** Tests what the search could not: rules such as guarantees, and traces beyond its default number of states. */
 async function judgeBySeeds(
   context: CliContext,
   mode: MachineMode,
   args: Pick<SimCommandArgs, 'nodes' | 'settings' | 'bug' | 'strict' | 'signal' | 'print'>,
 ): Promise<{ readonly code: number; readonly warnings: readonly LabWarning[] }> {
-  args.print(`seeds    the search had nothing to judge, so the verdict is that of "sim --seeds ${SEEDS}", which is not exhaustive`)
+  args.print(`seeds    the search left rules or traces out, so the verdict is that of "sim --seeds ${SEEDS}", which is not exhaustive`)
   const simulated = await (await import('../../modes/load-simulation.ts')).withSimulation(mode, args)
   const warnings: LabWarning[] = []
   const onReport = (report: SimReport): void => void warnings.push(...(withWarnings(report).warnings ?? []))

@@ -4,7 +4,7 @@ import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { dirname, join, parse } from 'node:path'
 import { joinMarks } from '../../marking/csv/table-merge.ts'
 import { earlierPagePrefix } from '../../report/earlier-clusters.ts'
-import { combineExitCodes, exitOfRun, exitWithWarnings } from '../../report/exit-codes.ts'
+import { exitOfRun } from '../../report/exit-codes.ts'
 import { toJson } from '../../report/formats/json.ts'
 import { toJunit } from '../../report/formats/junit.ts'
 import { repositoryRoot, withRepositoryPaths } from '../../report/formats/repository-paths.ts'
@@ -24,6 +24,7 @@ import { guardOutputs } from '../../util/io/output-guard.ts'
 import { findSliceGaps, type SliceGaps } from '../../util/missing-ci-slices.ts'
 import { plural } from '../../util/plural.ts'
 import { UsageError } from '../../util/usage-error.ts'
+import { conclude } from '../../verdict/conclusion.ts'
 import { type CliContext, printLine, printLines } from '../context.ts'
 import { pageIn } from '../output/command-files.ts'
 import { readTableText } from '../output/marks-csv-writer.ts'
@@ -80,7 +81,7 @@ async function joinFiles(context: CliContext, paths: readonly string[], { report
   if (sims.length > 0) {
     printLines(humanOutput, ['', ...simTable(sims), ...simWarningLines(sims)])
     const gaps = findSimSliceGaps(simFiles)
-    codes.push(...sims.map((sim) => exitWithWarnings(simExitCode(sim), sim)), ...gaps.map((one) => reportGaps(context, one)))
+    codes.push(...sims.map((sim) => conclude({ ...sim, codes: [simExitCode(sim)] })), ...gaps.map((one) => reportGaps(context, one)))
     // A situation that no simulated run reached is a coverage failure only if the results of all shards are present. A missing shard may
     // have reached it.
     const isComplete = gaps.every(({ missing }) => missing.length === 0)
@@ -100,7 +101,7 @@ async function joinFiles(context: CliContext, paths: readonly string[], { report
     printLines(humanOutput, [`${plural(marks.students, 'student')} in one table`])
     codes.push(reportGaps(context, marks))
   }
-  return codes.length === 0 ? exit.passed : combineExitCodes(codes)
+  return codes.length === 0 ? exit.passed : conclude({ codes })
 }
 
 function reportGaps({ stderr }: CliContext, { missing, notes }: SliceGaps): number {

@@ -11,11 +11,11 @@ import { makeHandout } from '../../marking/handout.ts'
 import { hostWarnings } from '../../marking/host-warnings.ts'
 import type { MarkRequest, StudentMarked } from '../../marking/marking-types.ts'
 import { formatChangedTotals, formatMarksTable, formatStudentResult, formatTotalsTable } from '../../marking/terminal-output.ts'
-import { combineExitCodes } from '../../report/exit-codes.ts'
 import { attempt } from '../../util/attempt.ts'
 import { exit } from '../../util/exit-code-table.ts'
 import { commandHint, shellQuote } from '../../util/io/command-hint.ts'
 import { UsageError } from '../../util/usage-error.ts'
+import { conclude } from '../../verdict/conclusion.ts'
 import { type CliContext, printLines, withStopSignal } from '../context.ts'
 import type { MarkFlags } from '../flags/mark-flags.ts'
 import { baseDirOption } from '../flags/shared-flags.ts'
@@ -131,7 +131,7 @@ async function mark(baseContext: CliContext, solutions: readonly string[], flags
     printLines(context.stderr, [`warning: ${warning}`])
   printLines(humanOutput, formatChangedTotals(review.changes))
   const totalsCode = isWhole && totals !== undefined ? writeTotals(context, totals, written.text, earlierTotals) : exit.passed
-  return combineExitCodes([result.code, code, totalsCode])
+  return conclude({ codes: [result.code, code, totalsCode] })
 }
 
 function unusedFlagsOf({ given = [], blank }: MarkFlags): readonly string[] {

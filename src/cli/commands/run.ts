@@ -6,7 +6,7 @@ import { isShrinkable } from '../../chaos/minimise/violation.ts'
 import { folderFlagFor, markAsLatest } from '../../lab/run/recording/run-folder.ts'
 import type { SettingChange } from '../../language/command-ast.ts'
 import { emptyRun } from '../../report/empty-run.ts'
-import { combineExitCodes, exitOfRun, exitOfSuite } from '../../report/exit-codes.ts'
+import { exitOfRun, exitOfSuite } from '../../report/exit-codes.ts'
 import { githubAnnotations, githubStepSummary } from '../../report/formats/github-actions.ts'
 import { toJson } from '../../report/formats/json.ts'
 import { toJunit } from '../../report/formats/junit.ts'
@@ -32,7 +32,7 @@ import { configurationOptions } from '../flags/configuration-flags.ts'
 import type { RunFlags } from '../flags/run-flags.ts'
 import { baseDirOption } from '../flags/shared-flags.ts'
 import { readAll } from '../input-lines.ts'
-import { checkWritable, writeOutputOrPrint } from '../output/output-files.ts'
+import { checkWritable, writeOutput } from '../output/output-files.ts'
 import { ProgressLine } from '../output/progress-line.ts'
 import { ReportPageWriter } from '../output/report-page-writer.ts'
 import { RoundProgress } from '../output/round-progress.ts'
@@ -124,17 +124,16 @@ export async function runCommand(
       ? ['nothing to run: the part that --shard selects contains no labs']
       : formatVerdictTable({ ...run, suites: run.suites.map(withShortPath) }, flags.reporter === 'verbose'),
   )
-  // Write the reports before the slow HTML pages: a caller that sent a stop signal may not wait for the pages.
-  const reportsCode = writeReports(context, run, outputs)
-  const pagesCode = pages === null ? 0 : printProblems(context, await pages.finish(run))
-  if (context.workflow !== undefined) reportToGithub(context, context.workflow[stream], run, flags)
-  const codes = [exitOfRun(run), pagesCode, reportsCode]
-  if (flags.minimise !== true || run.suites.some(({ cut }) => cut === 'interrupted')) return combineExitCodes(codes)
+  const written = await writeResults(context, run, outputs, pages)
+  if (context.workflow !== undefined) reportToGithub(context, context.workflow[stream], written, flags)
+  const code = exitOfRun(written)
+  if (flags.minimise !== true || run.suites.some(({ cut }) => cut === 'interrupted')) return code
   const failed = findings?.headings.length ? findings.headings : shrinkable.slice(0, 1)
   await (await import('./minimise.ts')).minimiseAfterRun({ ...baseContext, stdout: baseContext[stream] }, run, failed, flags)
   // The page of a failure shows its shrunk lab.
   const problems = (await pages?.refresh(failed.map(({ folder }) => folder))) ?? []
-  return combineExitCodes([...codes, printProblems(context, problems)])
+  printProblems(context, problems)
+  return exitOfRun(withProblems(written, problems))
 }
 
 function minimiseHint({ folder }: SuiteResult, shrinkable: readonly SuiteResult[]): string[] {
@@ -244,9 +243,8 @@ function noLabsMessage({ paths, tags }: RunLabsRequest): string {
   return `no lab in ${paths.join(', ')}${tags.length === 0 ? '' : ` has the tag ${tags.join(' or ')}`}`
 }
 
-function printProblems(context: CliContext, problems: readonly string[]): number {
+function printProblems(context: CliContext, problems: readonly string[]): void {
   for (const problem of problems) printLine(context.stderr, `splitbrain: ${problem}`)
-  return problems.length === 0 ? exit.passed : exit.environment
 }
 
 type ReportFormatters = ReadonlyMap<string, (run: RunResult) => string>
@@ -268,18 +266,38 @@ function requestedReports(
   return files
 }
 
-/** Writes the report files and returns an exit code. A write error is printed and does not stop the other reports. */
-function writeReports(context: CliContext, run: RunResult, outputs: ReportFormatters): number {
-  let code: number = exit.passed
-  for (const [file, textOf] of outputs) {
+/** Returns the run with what could not be written, which decides the exit code. Every report that can be written says the same. */
+async function writeResults(
+  context: CliContext,
+  run: RunResult,
+  outputs: ReportFormatters,
+  pages: ReportPageWriter | null,
+): Promise<RunResult> {
+  const files = new Map([...outputs].filter(([file]) => file !== '-'))
+  // The files come before the slow pages, since a caller that sent a stop signal may not wait for those.
+  const problems = [...writeReports(run, files), ...((await pages?.finish(run)) ?? [])]
+  printProblems(context, problems)
+  const written = withProblems(run, problems)
+  if (problems.length > 0) writeReports(written, files)
+  const printed = outputs.get('-')?.(written)
+  if (printed !== undefined) context.stdout.write(printed)
+  return written
+}
+
+function withProblems(run: RunResult, problems: readonly string[]): RunResult {
+  return problems.length === 0 ? run : { ...run, unwritten: [...(run.unwritten ?? []), ...problems] }
+}
+
+/** Returns the errors. One does not stop the other reports. */
+function writeReports(run: RunResult, files: ReportFormatters): readonly string[] {
+  return [...files].flatMap(([file, textOf]) => {
     try {
-      writeOutputOrPrint(context, file, textOf(run))
+      writeOutput(file, textOf(run))
+      return []
     } catch (cause) {
-      printLine(context.stderr, `splitbrain: ${messageOf(cause)}`)
-      code = exit.environment
+      return messageOf(cause)
     }
-  }
-  return code
+  })
 }
 
 function reportToGithub(context: CliContext, runner: TextOutput, run: RunResult, { withLogs }: RunFlags): void {

@@ -3,7 +3,7 @@
  * result, and that stays if the process is killed. If the command fails without replacing the placeholder, the error does.
  */
 
-import { existsSync, lstatSync, rmSync } from 'node:fs'
+import { existsSync, lstatSync, rmSync, truncateSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { CommanderError } from 'commander'
 import { earlierPageName } from '../../report/earlier-clusters.ts'
@@ -21,7 +21,7 @@ import { OutputUnwritable, writeOutput } from './output-files.ts'
 
 const UNFINISHED: CommandError = { exitCode: exit.environment, message: 'there is no result: the command was stopped, or is still running' }
 
-/** CI systems and `join` look for these files, so an error creates them. */
+/** CI systems and `join` look for these files, so they are created if they are missing. */
 const CREATED_KINDS: readonly OutputKind[] = [outputKinds.json, outputKinds.junit]
 
 export class PendingResults {
@@ -31,6 +31,8 @@ export class PendingResults {
   readonly #before = new Map<Output, string | null>()
   /** The pages that the earlier result of each report folder lists. */
   readonly #earlierPages = new Map<string, readonly Output[]>()
+
+  readonly #created = new Set<Output>()
 
   /** Writes the placeholders. */
   constructor(files: NamedFiles, env: CliContext['env']) {
@@ -48,11 +50,23 @@ export class PendingResults {
     for (const output of [...results, ...pages]) this.#before.set(output, storedText(output.path))
   }
 
+  /** Creates the missing result files, so that a kill leaves their placeholders. Call it once the outputs have passed the guard. */
+  begin(): void {
+    for (const [output, before] of this.#before) {
+      if (before !== null || existsSync(output.path) || !CREATED_KINDS.includes(output.kind)) continue
+      this.#write(output, UNFINISHED)
+      this.#created.add(output)
+      this.#before.set(output, storedText(output.path))
+    }
+  }
+
   /** Writes the error into the result files that the command has not written. */
   fail(cause: unknown, message: string): void {
     const error = { exitCode: cause instanceof CommanderError ? exit.usage : exitOfError(cause), message }
-    // If one output is wrongly named, the others may be too, so no file is created.
-    const created = cause instanceof OutputRefused || cause instanceof OutputUnwritable ? [] : CREATED_KINDS
+    // If one output is wrongly named, the others may be too, so no new file stays.
+    const isMisnamed = cause instanceof OutputRefused || cause instanceof OutputUnwritable
+    if (isMisnamed) for (const { path } of this.#created) attempt(() => rmSync(path))
+    const created = isMisnamed ? [] : CREATED_KINDS
     const unwritten = [...this.#before].filter(([{ path, kind }, before]) =>
       before === null ? !existsSync(path) && created.includes(kind) : storedText(path) === before,
     )
@@ -80,7 +94,8 @@ export class PendingResults {
     try {
       writeOutput(output.path, text)
     } catch {
-      // The command reports a file that cannot be written, unless it fails earlier for another reason.
+      // The command reports a file that cannot be written. Emptying it needs no space, and removes the earlier verdict.
+      if (isStoredFile(output.path)) attempt(() => truncateSync(output.path))
     }
   }
 }

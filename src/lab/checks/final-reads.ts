@@ -2,12 +2,15 @@
  * The final reads: before a check the lab reads what was written, since a checker cannot detect the loss of a write that is never read.
  * The procedure is the same for all drivers. `ModeData.finalReads` says which nodes to ask, and `Driver.settle` when.
  */
+
 import type { CheckSpec, Verdict } from '../../checkers/checker.ts'
 import { withLeftOut } from '../../checkers/scope.ts'
 import { isFinalRead } from '../../history/final-reads.ts'
 import { modeStores } from '../../models/mode-stores.ts'
+import { assert } from '../../protocol/assert.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { FinalReadScope } from '../../protocol/mode.ts'
+import { judgeMissedWrite } from '../../verdict/missed-write.ts'
 import { abortableDelay } from '../context/command-context.ts'
 import { type ReadPlan, type ReadResult, readInRounds } from '../run/checking/final-read-rounds.ts'
 import type { TimedVerdict } from '../run/checking/unchecked-operations.ts'
@@ -162,7 +165,7 @@ function withGaps(run: Run, checked: TimedVerdict, reads: readonly ReadResult[],
   return { ...checked, verdict: { ...verdict, why: `${found.verdict === 'unknown' ? found.why : verdict.why}; ${advice}` } }
 }
 
-/** A final read has missed an acknowledged write. Decides whether the write is lost, or only not there yet. */
+/** A final read has missed an acknowledged write. Fetches the evidence that decides whether it is lost. */
 async function judgeMiss(run: Run, first: Attempt, unsettled: string | null, repeat: () => Promise<Attempt>): Promise<TimedVerdict> {
   const { checked, judged, disagreement, reads } = first
   const undecided = (reason: string): TimedVerdict => ({ ...checked, verdict: unknownUntil(reason, checked.verdict) })
@@ -170,23 +173,33 @@ async function judgeMiss(run: Run, first: Attempt, unsettled: string | null, rep
   if (convergence?.verdict === 'valid') return (await repeat()).checked
   if (convergence?.verdict === 'unknown') return undecided(`${UNREACHED_COPY}: ${convergence.why}`)
   const [scope, advice, { leader }] = [scopeOf(run), checkRetryAdvice(run), run.summary()]
-  if (scope === undefined) return checked
-  // If the final read failed, or a load reads on, the last read of a key may be a client's, at a node that is only behind.
   const read = checked.verdict.witness.at(-1)
-  const isClientsRead = read !== undefined && !isFinalRead(read) && read.node !== leader
-  if (isClientsRead && ((reads?.unanswered.length ?? 0) > 0 || run.load.running))
-    return undecided(`${UNREACHED_COPY}: ${advice ?? 'the last reads got no answer'}`)
-  if (scope.nodes === 'leader') return checked
-  if (advice !== null || unsettled !== null) {
-    // The other nodes will follow the leader, so what it lacks does not come back.
-    if (unsettled === null && leader !== null && judged.includes(leader)) return checked
-    const reason = advice ?? `the lab ${unsettled}`
-    if (disagreement !== null || unsettled !== null) return undecided(`a write is missing from a read, but may still arrive: ${reason}`)
-    return judged.length < run.cluster.ids.length ? undecided(`${UNREACHED_COPY}: ${reason}`) : checked
+  const ruling = judgeMissedWrite({
+    scope: scope === undefined ? null : scope.nodes === 'leader' ? 'leader' : 'several',
+    isClientsRead: read !== undefined && !isFinalRead(read) && read.node !== leader,
+    mayLackFinalRead: (reads?.unanswered.length ?? 0) > 0 || run.load.running,
+    isDisturbed: advice !== null,
+    isUnsettled: unsettled !== null,
+    isMissingAtLeader: leader !== null && judged.includes(leader),
+    nodesDiffer: disagreement !== null,
+    hasReadAllNodes: judged.length >= run.cluster.ids.length,
+  })
+  switch (ruling) {
+    case 'lost':
+      return checked
+    case 'elsewhere':
+      return undecided(`${UNREACHED_COPY}: ${advice ?? 'the last reads got no answer'}`)
+    case 'under-way':
+      return undecided(`a write is missing from a read, but may still arrive: ${advice ?? `the lab ${unsettled}`}`)
+    case 'needs-agreement':
+      return judgeAfterAgreement(run, first, repeat)
   }
-  if (disagreement === null) return checked
+}
+
+async function judgeAfterAgreement(run: Run, { checked, disagreement }: Attempt, repeat: () => Promise<Attempt>): Promise<TimedVerdict> {
+  assert(disagreement !== null, 'only nodes that differ are awaited')
   const hasAgreed = await awaitAgreement(run, disagreement)
-  if (run.ending.aborted) return undecided('the run ended before all nodes had the same data')
+  if (run.ending.aborted) return { ...checked, verdict: unknownUntil('the run ended before all nodes had the same data', checked.verdict) }
   const last = (await repeat()).checked
   if (hasAgreed || last.verdict.missed !== true) return last
   const waited = `unchanged after ${((CATCH_UP_MS * run.options.patience) / 1000).toFixed(1)} s`

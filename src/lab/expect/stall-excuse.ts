@@ -5,6 +5,7 @@
  * A stall must not excuse a real outage, so the cluster must also serve again. If the stalls never end, only an outage that the faults
  * explain stands.
  */
+
 import { isOutageCode } from '../../cluster/health/operation-evidence.ts'
 import type { Answer } from '../../language/answer-types.ts'
 import type { Claim, Expectation, ParsedCommand } from '../../language/command-ast.ts'
@@ -12,6 +13,7 @@ import { isLeaderSubject, leaderLabelsOf } from '../../protocol/leader-labels.ts
 import type { EndpointId } from '../../protocol/machine.ts'
 import { describeStall } from '../../report/formats/reporter-phrases.ts'
 import { SIGNIFICANT_STALL_MS, type Span } from '../../report/stalls.ts'
+import { type ClaimNature, type Trial, trialsOfStalledClaim } from '../../verdict/stall-excuse.ts'
 import { abortableDelay, type CommandScope, resolveOneNode } from '../context/command-context.ts'
 import { type CommandOutcome, outcomeOfError } from '../run/command-outcome.ts'
 import { effectTimeMs } from '../run/effect-time.ts'
@@ -74,31 +76,38 @@ export async function excuseOfClaim(scope: CommandScope, expectation: Expectatio
   const period = { fromNs, toNs: run.clock.nowNs() }
   const lost = await lostTimeIn(scope, period)
   if (lost === null) return null
-  if (nature === 'duration' && claim.kind === 'comparison') {
-    const ms = await durationWithout(scope, claim.fact, lost, period)
+  if (nature === 'duration') {
+    const ms = claim.kind === 'comparison' ? await durationWithout(scope, claim.fact, lost, period) : null
     return ms !== null && holdsForCount(session, expectation, ms) ? excuseOf(lost) : null
   }
 
   const isStarved = lost.isStarved && lost.stalledMs >= SIGNIFICANT_STALL_MS
   const hadFailover = lost.failovers.some(({ toNs }) => toNs >= startNs)
-  const hasDeadline = time?.kind === 'within' || (time === null && scope.ruleBaseline === undefined)
   const extraMs = lost.msIn({ ...period, fromNs: startNs }) + (hadFailover ? effectTimeMs(run) : 0)
-  const mayWait = extraMs >= SIGNIFICANT_STALL_MS && (hasDeadline || hadFailover || isStarved)
+  const trials = trialsOfStalledClaim({
+    nature,
+    hasDeadline: time?.kind === 'within' || (time === null && scope.ruleBaseline === undefined),
+    hasLostTime: extraMs >= SIGNIFICANT_STALL_MS,
+    hadFailover,
+    isStarved,
+    wasOutagePredicted: run.stalls.wasOutagePredictedSince(fromNs),
+  })
   const againNs = run.clock.nowNs()
-  if (mayWait && (await holdsWithin(scope, expectation, extraMs))) return excuseOf(lost)
-  const mayGoOn = nature !== 'operations' && isStarved && !run.stalls.wasOutagePredictedSince(fromNs)
-  if (mayGoOn && (await isStarvedSince(scope, againNs))) return excuseOf(lost)
-
-  // An election and a request that timed out cannot be undone, so these claims need not hold again.
-  const isAccounted =
-    (nature === 'operations' && holdsWithLostRequests(scope, expectation, lost, period)) ||
-    (nature === 'leadership' && explainsElection(scope, lost, fromNs)) ||
-    (nature === 'count' && (isStarved || lost.failovers.length > 0))
-  return isAccounted && (await mayBeIntact(scope, fromNs, null)) ? excuseOf(lost) : null
+  const isAccounted = (): boolean => {
+    if (nature === 'operations') return holdsWithLostRequests(scope, expectation, lost, period)
+    return nature === 'leadership' ? explainsElection(scope, lost, fromNs) : isStarved || lost.failovers.length > 0
+  }
+  const attempts: Readonly<Record<Trial, () => Promise<boolean>>> = {
+    'holds-later': () => holdsWithin(scope, expectation, extraMs),
+    'still-starved': () => isStarvedSince(scope, againNs),
+    accounted: async () => isAccounted() && mayBeIntact(scope, fromNs, null),
+  }
+  for (const trial of trials) if (await attempts[trial]()) return excuseOf(lost)
+  return null
 }
 
-/** No delay can refute a `fact`, or a checker decides it. A `state` is about the cluster now, and the rest about the time since the mark. */
-function natureOf({ run }: CommandScope, claim: Claim): 'fact' | 'duration' | 'operations' | 'count' | 'leadership' | 'state' {
+/** No delay can refute a `fact`, or a checker decides it. */
+function natureOf({ run }: CommandScope, claim: Claim): ClaimNature | 'fact' | 'duration' {
   if (claim.kind === 'statement') return claim.statement.kind === 'verdict' || claim.statement.kind === 'used' ? 'fact' : 'state'
   const { fact } = claim
   switch (fact.kind) {

@@ -149,7 +149,9 @@ export class Session {
 
   /** Warns about background work that has not succeeded, unused names and faults without effect. Call it when the cluster's history ends. */
   async warnOfUntested({ history, faultWatch }: EndingRun): Promise<void> {
-    for (const warning of [...this.background.takeWarnings(), ...this.unusedNames.takeWarnings(history.events())]) this.warn(warning)
+    // `# may have no effect` covers a fault that met nothing, and not one that never ran.
+    for (const warning of this.background.takeWarnings()) addOnce(this.warnings, warning)
+    for (const warning of this.unusedNames.takeWarnings(history.events())) this.warn(warning)
     for (const claim of this.assumedClaims.values()) if (!claim.assumption.isConfirmed) this.warn(unconfirmedWarning(claim))
     this.assumedClaims.clear()
     for (const warning of await faultWatch.finish()) this.warn(warning)

@@ -6,7 +6,7 @@ export interface CheckCircumstances {
   readonly expectsViolation: boolean
   /** The lab has shown a violation of this check. A later write can hide it. */
   readonly hasShownViolation: boolean
-  /** The check judges the invariants of a deliberate bug. Whether it catches the bug depends on timing. */
+  /** The check judges the invariants of a deliberate bug whose effect the lab states. Whether it catches the bug depends on timing. */
   readonly judgesBug: boolean
   /** The lab did not ask for the check, and gave it no data. */
   readonly isIdle: boolean
