@@ -18,14 +18,15 @@ const NO_SUCCESS: LabWarning = {
 export async function unpassedFinalChecks(lab: Lab, modeChecks: boolean): Promise<readonly CheckResult[]> {
   const { run, session } = lab
   await run.endSlowMotion()
-  if (!session.hasJudged && !hasNoRequest(run) && hasNoAcknowledgedRequest(run)) session.warn(NO_SUCCESS)
+  // The history lacks the requests of an application in the program's process, so a recovery of its servers would only take time.
+  const hasNothingToRead = run.mode.driver !== undefined && hasNoAcknowledgedRequest(run)
+  const hasOnlyFailed = !hasNothingToRead && !hasNoRequest(run) && hasNoAcknowledgedRequest(run)
+  if (hasOnlyFailed && !session.hasJudged) session.warn(NO_SUCCESS)
   // The lab cannot see a program's own assertions, so it takes every answer as judged.
   session.noteJudged(run.clock.nowNs())
   const stated = [...session.statedViolations]
   // One fault in a history often violates several guarantees.
   const isStatedAsBroken = stated.some((name) => finalChecksOf(run.mode).includes(name) && findModeCheck(run, name)?.reads !== 'states')
-  // The history lacks the requests of an application in the program's process, so a recovery of its servers would only take time.
-  const hasNothingToRead = run.mode.driver !== undefined && hasNoAcknowledgedRequest(run)
   const labRun: LabRun = { mode: run.mode.name, nodes: run.options.nodes, seed: null, settings: run.settings, given: [], parts: [] }
   const checks = await checkEndingCluster(lab, modeChecks && !isStatedAsBroken && !hasNothingToRead, labRun, lab.stopped)
   return checks.filter(({ name, passed }) => !passed && !stated.includes(name))

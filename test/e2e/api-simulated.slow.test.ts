@@ -114,7 +114,7 @@ test('a lab that needs a part of Node that is not imitated rejects its calls, an
   expect(codes).toEqual(['environment', 'environment'])
 })
 
-test('a violation that the lab has proved fails close, unless the program has asked for it', { tags: 'deep' }, async () => {
+test('a violation that the lab has proved fails close, unless the program has stated it', { tags: 'deep' }, async () => {
   const [outcomes] = await runProgram(`
     const lose = ['put a 1', 'powercut all lose-all']
     const lost = [...lose, 'recover']
@@ -151,7 +151,7 @@ test('a violation that the lab has proved fails close, unless the program has as
     lostAfterOwnCheck: 'expectation',
     brokenRule: 'expectation',
     stated: 'passed',
-    judgedByProgram: 'passed',
+    judgedByProgram: 'expectation',
     caught: 'passed',
     unchecked: 'passed',
     endsWithFault: 'passed',

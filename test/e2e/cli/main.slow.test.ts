@@ -280,6 +280,7 @@ describe('run', () => {
   it('a report write that fails after the run exits with 3, and the result is still printed', async () => {
     const file = join(folder, 'taken.xml')
     const runLabs: CliModules['runLabs'] = async (...all) => {
+      rmSync(file)
       mkdirSync(file)
       return runner(run(suite())).runLabs(...all)
     }

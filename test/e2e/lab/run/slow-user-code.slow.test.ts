@@ -17,7 +17,7 @@ const ANSWERS_LATE = CLIENT_BLOCKS.replace(/ +if \(op\.f === 'put'\).*\n/, '').r
   'if (me.op?.id === id)',
   "if (me.op?.f === 'put') Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1500)\n$&",
 )
-const LOAD = '> load start clients=1 mix=put:100 rate=20/s\n> wait 2s\n> load stop\n> expect acked >= 15'
+const LOAD = '> load start clients=1 mix=put:100 rate=20/s\n> wait 2s\n> load stop\n> expect latency(mean) < 100ms'
 
 async function run(args, env = {}) {
   const cwd = freshFolder()
