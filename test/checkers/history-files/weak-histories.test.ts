@@ -9,8 +9,10 @@ const eventsOf = ([process, f, value, from, to]) => [
   { process, type: 'ok', f, key: 'a', value, time: to * 1e6 },
 ]
 
-async function verdictOf(operations, model = 'kv') {
-  const lines = operations.flatMap(eventsOf).map((event) => `${JSON.stringify(event)}\n`)
+const verdictOf = (operations, model = 'kv') => verdictOfEvents(operations.flatMap(eventsOf), model)
+
+async function verdictOfEvents(events, model) {
+  const lines = events.map((event) => `${JSON.stringify(event)}\n`)
   return (await checkHistoryBytes(Readable.from(lines), 'history', model)).verdict
 }
 
@@ -25,6 +27,12 @@ test.each([
     [reader, 'get', null, 2, 3],
   ]
   expect([await verdictOf([write, read, LATER_READ]), await verdictOf([LATER_READ, write, read])]).toEqual([verdict, verdict])
+})
+
+test('a client must read its own write, also if another goes on at the same time', async () => {
+  const operations = [[0, 'get', null, 1, 2], [0, 'get', null, 2, 3], [1, 'put', 1, 1, 2], [1, 'get', null, 2, 3], LATER_READ]
+  const byTime = operations.flatMap(eventsOf).sort((a, b) => a.time - b.time)
+  expect(await verdictOfEvents(byTime, 'kv')).toBe('invalid')
 })
 
 test('two clients that both go on at the same time are concurrent with each other', async () => {

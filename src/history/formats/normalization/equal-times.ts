@@ -12,14 +12,16 @@ export function mayStartInTie({ type, time, client = '' }: TimedEvent, previous:
 
 /**
  * Changes `order`, which lists the positions of the events by time. Among equal times, invocations come first and completions last. A client
- * that ends one operation and starts the next keeps its order in between. No order can do that for two clients, so any further one continues
- * under a new process number.
+ * that ends one operation and starts the next keeps its order in between.
+ *
+ * No order makes two such clients concurrent. If the lines are in the order of time, theirs decides, and `firstFreeProcess` is null. Otherwise
+ * each further client continues under a new process number.
  */
 export function orderTies(
   events: readonly TimedEvent[],
   order: Uint32Array,
   timeless: ReadonlySet<number>,
-  firstFreeProcess: number,
+  firstFreeProcess: number | null,
 ): void {
   const renumbered = new Map<number, number>()
   let nextProcess = firstFreeProcess
@@ -27,22 +29,24 @@ export function orderTies(
 
   for (const tie of tiesOf(events, order, timeless)) {
     const answered = new Set<number>()
-    let inOrder: number | undefined
-    const processes = Array.from(tie, (at) => eventAt(at).process)
-    for (const at of tie) {
+    const inOrder = new Set<number>()
+    const processes = new Map(Array.from(tie, (at) => [at, eventAt(at).process]))
+    for (const [at, process] of processes) {
       const event = eventAt(at)
-      const { process, type } = event
-      if (type !== 'invoke') answered.add(process)
-      else if (answered.has(process)) {
-        inOrder ??= process
-        if (process !== inOrder) renumbered.set(process, nextProcess++)
+      if (event.type !== 'invoke') answered.add(process)
+      else if (answered.has(process) && !inOrder.has(process)) {
+        if (nextProcess === null || inOrder.size === 0) inOrder.add(process)
+        else renumbered.set(process, nextProcess++)
       }
       if (!renumbered.has(process)) continue
       event.client ??= processLabel(process)
       event.process = renumbered.get(process) as number
     }
-    const ranks = new Map(Array.from(tie, (at, index) => [at, processes[index] === inOrder ? 1 : eventAt(at).type === 'invoke' ? 0 : 2]))
-    tie.sort((a, b) => (ranks.get(a) as number) - (ranks.get(b) as number) || a - b)
+    const rankOf = (at: number): number => {
+      if (inOrder.has(processes.get(at) as number)) return 1
+      return eventAt(at).type === 'invoke' ? 0 : 2
+    }
+    tie.sort((a, b) => rankOf(a) - rankOf(b) || a - b)
   }
 }
 

@@ -47,7 +47,7 @@ export function orderByTime(
     rejectBackwardTimes(draft, file)
     order.sort((a, b) => (events[a]?.time ?? 0) - (events[b]?.time ?? 0) || a - b)
   }
-  orderTies(events, order, missing, firstFreeProcess)
+  orderTies(events, order, missing, sorted ? null : firstFreeProcess)
   return { events: Array.from(order, (at) => events[at] as DraftEvent), lines: Array.from(order, (at) => lines[at] ?? 0), moved: !sorted }
 }
 
