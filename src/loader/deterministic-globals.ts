@@ -102,7 +102,7 @@ const COMMON_GLOBALS = {
 
 type Importer = 'user' | 'package'
 
-/** Outside a handler, a file cannot get the state of a node, and so cannot carry it through a crash. */
+/** A file that a handler writes would carry the node's state through every crash. Code outside a handler may write one. */
 const writeFileSync = Object.freeze((...args: unknown[]): unknown => {
   if (isInHandler()) throw new ProtocolMistake('fs.writeFileSync() uses real files, which no fault reaches. In a handler, write to me.disk')
   return Reflect.apply(process.getBuiltinModule('node:fs').writeFileSync, undefined, args)
