@@ -46,7 +46,7 @@ export class LabJudge {
     const { lab } = this.#host
     if (!this.#modeChecks || lab.resetting || lab.stopped.aborted) return
     // Only a user's system has a baseline.
-    if (lab.run.mode.source !== undefined && lab.run.recovery.baseline === null) await this.#host.takeBaseline()
+    if (lab.run.mode.source !== undefined && lab.run.record.recovery.baseline === null) await this.#host.takeBaseline()
   }
 
   /** `do` only returns its answer, which a program can overlook. */

@@ -26,13 +26,13 @@ import { leaderLabelsOf } from '../protocol/leader-labels.ts'
 import { addTotals, type DilationTotals, NO_DILATION } from '../report/dilation.ts'
 import type { EarlierCluster } from '../report/earlier-clusters.ts'
 import type { Exercised } from '../report/exercised.ts'
+import type { SuiteResult } from '../report/result.ts'
 import { firstErrorOf, messageOf } from '../util/error-message.ts'
 import { commandHintForAnyFolder } from '../util/io/command-hint.ts'
 import { LinkedAbortSignal } from '../util/io/linked-abort-signal.ts'
 import { runWhenUnlocked } from '../util/io/mutexes.ts'
 import { UsageError } from '../util/usage-error.ts'
 import type { DashboardEndpoint } from './attach/dashboard-socket.ts'
-import { withFinalDrain } from './checks/final-drain.ts'
 import { dispatchCommand } from './command-dispatch.ts'
 import { clientRequestOf, contextFieldsOf } from './commands/client-request.ts'
 import { NOTHING_BROKEN, resolvedFaultText, resolvedParts } from './commands/faults/fault-records.ts'
@@ -48,14 +48,15 @@ import { testAssumedClaims, testTemporaryOutage } from './expect/warnings/unconf
 import { readNodeDetails } from './node-details.ts'
 import type { NodeDetails } from './node-details-types.ts'
 import { describeEndedCluster, writeEarlierClusters } from './results/earlier-clusters.ts'
-import { endSession, type SessionRecord } from './results/result-files.ts'
+import { endSession, type SessionRecord, writeSuiteResult } from './results/result-files.ts'
+import { type CheckPolicy, checkPolicyOf } from './run/check-policy.ts'
 import { type VerdictCoverage, verdictCoverageOf } from './run/checking/unchecked-operations.ts'
 import { type CommandOutcome, outcomeOfError, Refusal, refused, unknown } from './run/command-outcome.ts'
 import { newestKeys } from './run/history-queries.ts'
 import { labComputer } from './run/host/lab-computer.ts'
 import type { LabServices } from './run/injected-services.ts'
 import { resumeCommandLine } from './run/resume/resume-command-line.ts'
-import { Run } from './run/run.ts'
+import { type CloseOptions, Run } from './run/run.ts'
 import type { RunOptions } from './run/run-options.ts'
 import { accessedKeyOf, keysMentionedIn } from './run/sampling/keys-in-command.ts'
 import { seenClusterOf } from './session/seen-cluster.ts'
@@ -78,6 +79,7 @@ export interface ExecuteOptions {
   readonly commandId?: number
   /** The command's line in its lab file, for warnings. */
   readonly line?: number
+  readonly checkPolicy?: CheckPolicy
 }
 
 export class Lab implements LabPort {
@@ -97,6 +99,7 @@ export class Lab implements LabPort {
   #unsubscribe: () => void = () => {}
   /** The run whose events are forwarded to the listeners; null during a reset. */
   #subscribedRun: Run | null = null
+  #runWithResult: Run | null = null
   #closing: Promise<void> | null = null
   readonly #resets = new Mutex()
   /** The empty scene that is shown during a reset. */
@@ -141,7 +144,7 @@ export class Lab implements LabPort {
 
   /** The latest verdict of each check, with the number of operations that it does not cover. */
   get judged(): readonly VerdictCoverage[] {
-    return verdictCoverageOf(this.#run.checked, this.#run.history.events(), this.#run.mode)
+    return verdictCoverageOf(this.#run.record.checked, this.#run.history.events(), this.#run.mode)
   }
 
   /** The faults and successful operations so far, on all clusters of this lab. */
@@ -220,7 +223,7 @@ export class Lab implements LabPort {
 
   async #execute(
     command: ParsedCommand,
-    { signal, author = 'person', scripted = false, blocksInput, commandId, line: fileLine }: ExecuteOptions,
+    { signal, author = 'person', scripted = false, blocksInput, commandId, line: fileLine, checkPolicy }: ExecuteOptions,
   ): Promise<Answer> {
     if (command.name === 'nothing') return { status: 'ok', ms: 0 }
     if (this.#closing !== null) return { ...refused('the lab is closed'), ms: 0 }
@@ -254,7 +257,7 @@ export class Lab implements LabPort {
     const guard = blocksInput === true ? new EndlessWaitGuard(run, command) : null
     using linkedSignal = new LinkedAbortSignal(this.#stopping.signal, signal, guard?.signal)
     try {
-      const origin = { author, commandId, line: fileLine, scripted }
+      const origin = { author, commandId, line: fileLine, scripted, checkPolicy }
       const work = this.#trackPending(command, this.perform(command, linkedSignal.signal, origin), author)
       const done = await Promise.race([work, linkedSignal.whenAborted.then(() => interrupted(command))])
       const answer: Answer = { ...done, ms: (run.clock.nowNs() - line.startNs) / 1e6 }
@@ -278,12 +281,9 @@ export class Lab implements LabPort {
   }
 
   /** Runs a command's effect. Shared by top-level commands and those nested in `at`, `after` or `every`. */
-  async perform(
-    command: ParsedCommand,
-    signal: AbortSignal,
-    { author, commandId, line, scripted }: CommandOrigin,
-  ): Promise<CommandOutcome> {
+  async perform(command: ParsedCommand, signal: AbortSignal, origin: CommandOrigin): Promise<CommandOutcome> {
     const { run } = this
+    const { author, commandId, line, scripted, checkPolicy } = origin
     if (run.failure !== null) return refused(`the lab stopped on an error: ${run.failure.message}`)
     // An `expect` may wait, and then says so itself.
     const staysIdle = isPassive(command) || command.effect === 'claim'
@@ -291,16 +291,17 @@ export class Lab implements LabPort {
     const faults = run.history.recorder.faults().length
     const beganNs = run.clock.nowNs()
     const live = command.name === 'restart' ? run.processViews().flatMap(({ id, state }) => (state === 'live' ? [id] : [])) : []
-    if (hasEffect(command, 'action', 'membership')) run.recovery.firstActionNs ??= beganNs
-    const earlierFault = run.lastFault
+    if (hasEffect(command, 'action', 'membership')) run.record.recovery.noteAction(beganNs)
     // Both end connections, as a fault does.
-    const isRestart = command.name === 'restart' || (command.name === 'recover' && earlierFault !== null)
-    if (isSwitchover(run, command) || isRestart || command.effect === 'fault') run.lastFault = command.text
+    const isRestart = command.name === 'restart' || (command.name === 'recover' && run.injected.lastFault !== null)
+    const disturbs = isSwitchover(run, command) || isRestart || command.effect === 'fault'
+    const takeFaultBack = disturbs ? run.injected.beginFault(command.text) : null
     const kind = changeKindOf(run, command)
-    const endChange = kind === null ? null : beginChange(this, kind, command.text, (author === 'chaos' && run.chaos) || command)
-    const work = dispatchCommand(this, { ...this.#scope(signal, author), commandId, line, scripted }, command).catch(outcomeOfError)
+    const endChange = kind === null ? null : beginChange(this, kind, command.text, (author === 'chaos' && run.injected.chaos) || command)
+    const scope = { ...this.#scope(signal, author), commandId, line, scripted, checkPolicy }
+    const work = dispatchCommand(this, scope, command).catch(outcomeOfError)
     if (author === 'person') run.faultWatch.onCommand(command, work)
-    if (author === 'person') run.stepOrigin.noteCommand(command, beganNs, work)
+    if (author === 'person') run.record.stepOrigin.noteCommand(command, beganNs, work)
     const done = await (isFaultOrRepair(command) ? this.always.duringFault(work) : work).catch((error: unknown) => {
       endChange?.(null)
       throw error
@@ -314,7 +315,7 @@ export class Lab implements LabPort {
     else endChange?.(restartsLive || isAbrupt ? 'fault' : kind)
     if (done.status === 'refused') {
       takeUseBack?.()
-      if (run.lastFault === command.text) run.lastFault = earlierFault
+      takeFaultBack?.()
     }
     if (isAbrupt && done.status === 'ok' && run === this.#subscribedRun) this.#tally.struck(run, command.text, author)
     // A rolling restart that fails has still stopped a server.
@@ -336,7 +337,7 @@ export class Lab implements LabPort {
       run.events.emit(change, text, {
         command: shown,
         ...(whole !== shown && { resolved: whole }),
-        ...run.faultPairing.record(change, parts),
+        ...run.record.faultPairing.record(change, parts),
         author,
         beganNs,
         ...(restartsLive && change === 'undone' && { restartsLive }),
@@ -368,12 +369,23 @@ export class Lab implements LabPort {
 
   /** Runs the named check. Rejects with UsageError if it does not exist. */
   check(name: string): Promise<Verdict> {
-    return runCheck(this.#run, this.#run.mode.data?.transactions === undefined ? name : checkNameOf(name))
+    return this.#check(name, 'reads')
   }
 
   /** Like `check`, but it may consume the jobs of a queue and the events of a watch. */
   finalCheck(name: string): Promise<Verdict> {
-    return withFinalDrain(this.#run, () => this.check(name))
+    return this.#check(name, 'final')
+  }
+
+  #check(name: string, wanted: CheckPolicy): Promise<Verdict> {
+    const { mode, options } = this.#run
+    return runCheck(this.#run, mode.data?.transactions === undefined ? name : checkNameOf(name), checkPolicyOf(options, wanted))
+  }
+
+  /** Writes a lesson's result to the run folder, in the place of the one that the session's end would write. */
+  storeResult(result: SuiteResult): void {
+    writeSuiteResult(result)
+    this.#runWithResult = this.#run
   }
 
   nodeDetails(id: string): Promise<NodeDetails> {
@@ -456,7 +468,7 @@ export class Lab implements LabPort {
         this.session.stopRepeating()
         const record = await this.#sessionRecord(this.always.brokenIn(this.#run))
         this.#earlierClusters = names === 'kept' ? [...this.#earlierClusters, describeEndedCluster(this.#run, record)] : []
-        await endSession(this.#run, record)
+        await this.#endSession(record)
         const next = await this.#openNext(options)
         this.#earlierLagMs = this.lagMs
         this.#earlierDilation = this.dilation
@@ -491,8 +503,8 @@ export class Lab implements LabPort {
   }
 
   /** Evaluates the remaining `always` rules a last time, then shuts the lab down. */
-  close(): Promise<void> {
-    this.#closing ??= this.#close()
+  close(options?: CloseOptions): Promise<void> {
+    this.#closing ??= this.#close(options)
     return this.#closing
   }
 
@@ -500,7 +512,7 @@ export class Lab implements LabPort {
     return this.close()
   }
 
-  async #close(): Promise<void> {
+  async #close(options?: CloseOptions): Promise<void> {
     await this.#resets.waitForUnlock()
     // If a reset failed, the old run has already ended and written its result.
     const ended = this.#run.ending.aborted
@@ -508,7 +520,7 @@ export class Lab implements LabPort {
     let judged: readonly AlwaysResult[] = []
     const closers = new AsyncDisposableStack()
     closers.defer(() => this.#dashboard?.close())
-    closers.defer(async () => (ended ? this.#run.close() : endSession(this.#run, await this.#sessionRecord(judged))))
+    closers.defer(async () => (ended ? this.#run.close(options) : this.#endSession(await this.#sessionRecord(judged), options)))
     closers.defer(() => this.#stopping.abort())
     closers.defer(() => void this.session.stopRepeating())
     closers.defer(async () => {
@@ -517,6 +529,10 @@ export class Lab implements LabPort {
       else judged = (await this.always.finish({ patient: false })).filter(({ brokenIn }) => brokenIn === null || brokenIn === run)
     })
     await closers.disposeAsync().catch((error) => Promise.reject(firstErrorOf(error)))
+  }
+
+  #endSession(record: SessionRecord, options?: CloseOptions): Promise<void> {
+    return endSession(this.#run, this.#run === this.#runWithResult ? null : record, options)
   }
 
   /** Ends the cluster's background work, and returns what the session adds to the cluster's result. */

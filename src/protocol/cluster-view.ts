@@ -27,6 +27,7 @@ export interface FaultView {
 }
 
 export type HealthState = 'healthy' | 'degraded' | 'unhealthy'
+export const HEALTH_STATES: readonly HealthState[] = ['healthy', 'degraded', 'unhealthy']
 
 export interface PredictedHealth {
   readonly state: HealthState

@@ -3,6 +3,7 @@
 import type { CommandScope } from '../lab/context/command-context.ts'
 import { excuseOfRequest } from '../lab/expect/stall-excuse.ts'
 import type { Lab } from '../lab/lab.ts'
+import { checkPolicyOf } from '../lab/run/check-policy.ts'
 import { emitSample } from '../lab/run/recording/event-emitters.ts'
 import type { CountBaseline } from '../lab/session/session.ts'
 import type { Answer } from '../language/answer-types.ts'
@@ -132,7 +133,7 @@ export class BlockRunner {
     const commandId = ++this.#commandCount
     // A command in the background may still want a job.
     const isClosing = this.#options.closingLines?.has(step.line) === true && this.#background.size === 0
-    run.finalDrain = isClosing ? 'if-unknown' : 'never'
+    const checkPolicy = checkPolicyOf(run.options, isClosing ? 'closing' : 'reads')
     if (step.mayHaveNoEffect) session.linesThatMayHaveNoEffect.add(step.line)
     let lateMs = 0
     const unlisten = lab.on('event', (event) => {
@@ -144,7 +145,7 @@ export class BlockRunner {
     try {
       // In interactive play, the student can resume stopped time.
       const blocksInput = this.#options.before === undefined
-      const answer = await lab.execute(step.command, { signal, blocksInput, scripted: true, commandId, line: step.line })
+      const answer = await lab.execute(step.command, { signal, blocksInput, scripted: true, commandId, line: step.line, checkPolicy })
       const timing = { ms: clock.nowMs() - startedMs, lateMs }
       const isCut = signal.aborted
       const comparison = compareAnswer(lab, step, answer)

@@ -87,7 +87,7 @@ async function brokenInvariants(lab: Lab): Promise<CheckResult[]> {
 
 /** The lab checks the history while it runs, also with `checks: none`. A violation that a command has found is that command's result. */
 async function brokenLiveCheck({ run }: Lab): Promise<CheckResult[]> {
-  if (!run.mode.checks.includes(LIVE_CHECK) || run.checked.get(LIVE_CHECK)?.verdict.verdict === 'invalid') return []
+  if (!run.mode.checks.includes(LIVE_CHECK) || run.record.checked.get(LIVE_CHECK)?.verdict.verdict === 'invalid') return []
   run.history.settle()
   const verdict = await run.sceneTracker.checkHistoryNow()
   return verdict?.verdict === 'invalid' ? [{ name: LIVE_CHECK, ...verdict, passed: false }] : []

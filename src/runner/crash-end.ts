@@ -39,7 +39,7 @@ export class CrashEnd {
 /** Takes the place of the final checks. It restarts no server and reads no key, and returns only the violations that the history has. */
 export async function violationsBeforeCrash(lab: Lab, added: readonly string[], signal: AbortSignal): Promise<readonly CheckResult[]> {
   const { run } = lab
-  run.chaos?.cancel()
+  run.injected.chaos?.cancel()
   if (run.load.running) await lab.execute(lab.parse('load stop'), { author: 'lab', signal })
   const violations: CheckResult[] = []
   for (const name of new Set([...checksInUse(run), ...added])) {

@@ -105,7 +105,7 @@ async function observeLastFault({ lab, signal }: ClusterEnd): Promise<void> {
 async function recover({ lab, signal, onCheck, hasExcusedBug }: ClusterEnd): Promise<CheckResult | undefined> {
   const { run } = lab
   if (run.load.running) await lab.execute(lab.parse('load stop'), { author: 'lab', signal })
-  const hasFaults = run.chaos !== null || run.faults().length > 0
+  const hasFaults = run.injected.chaos !== null || run.faults().length > 0
   onCheck('termination', 0, 1 + checksInUse(run).length)
   let results: readonly CheckResult[] = []
   if (hasExcusedBug && !hasFaults) lab.session.cancelScheduledFaults()
@@ -180,7 +180,7 @@ function isStatedViolation({ session: { statedViolations } }: Lab, name: string)
 /** The check has its own time limits. A violation that the command `check` has found stands, and is not awaited a second time. */
 async function checkActions({ lab: { run, session }, addedChecks, signal }: ClusterEnd): Promise<CheckResult[]> {
   if (signal.aborted) return []
-  const earlier = run.checked.get(ACTIONS_RECOVER)?.verdict
+  const earlier = run.record.checked.get(ACTIONS_RECOVER)?.verdict
   if (earlier?.verdict === 'invalid') return [{ name: ACTIONS_RECOVER, ...earlier, passed: false }]
   if (!addedChecks.includes(ACTIONS_RECOVER)) return []
   const verdict = await checkActionRecovery({ run, session, signal })

@@ -1,8 +1,10 @@
 /** Judges the whole history of a lab's last cluster, for the tables that compare runs. These verdicts decide no exit code. */
+
 import { checkCatalog } from '../checkers/catalog.ts'
 import type { Verdict } from '../checkers/checker.ts'
 import { findModeCheck } from '../lab/checks/mode-checks.ts'
 import { checksInUse, judgeWithoutReads, withCaveat } from '../lab/expect/check-runner.ts'
+import { checkPolicyOf } from '../lab/run/check-policy.ts'
 import { sessionChecks, type TimedVerdict } from '../lab/run/checking/unchecked-operations.ts'
 import type { Run } from '../lab/run/run.ts'
 import { namedVerdict } from '../report/caveats.ts'
@@ -23,7 +25,7 @@ export async function judgeWholeHistory(
   run: Run,
   { finalChecks, addsLinearizable, signal }: HistoryJudgement,
 ): Promise<readonly NamedVerdict[]> {
-  const latest = sessionChecks(run.checked, run.history.settle(), run.mode).filter(
+  const latest = sessionChecks(run.record.checked, run.history.settle(), run.mode).filter(
     ({ name }) => findModeCheck(run, name)?.reads !== 'states',
   )
   const verdicts = new Map(latest.map((check) => [check.name, namedVerdict(check.name, check)]))
@@ -33,7 +35,7 @@ export async function judgeWholeHistory(
     const verdict = await judgeAgain(run, name, signal)
     if (verdict === null) continue
     verdicts.set(name, namedVerdict(name, verdict))
-    run.checked.set(name, { atNs: run.clock.nowNs(), verdict })
+    run.record.checked.set(name, { atNs: run.clock.nowNs(), verdict })
     // The report draws the verdict and its proof from this event.
     run.events.emit('check', undefined, { name, verdict })
   }
@@ -45,7 +47,7 @@ export async function judgeFinalLosses(run: Run, mayRead: boolean, signal: Abort
   const { currentLossVerdict, hasKeyValueHistory, judgeLosses } = await import('../lab/expect/figures/data-findings.ts')
   const current = currentLossVerdict(run)
   if (current !== null || !mayRead || signal.aborted || !hasKeyValueHistory(run)) return current
-  return withTimeout(run.clock, CHECK_TIMEOUT_MS * run.options.patience, signal, judgeLosses(run))
+  return withTimeout(run.clock, CHECK_TIMEOUT_MS * run.options.patience, signal, judgeLosses(run, checkPolicyOf(run.options)))
 }
 
 /** Sends no request, since a fault may still be in force. Returns null for a check that cannot decide without its final reads. */

@@ -75,7 +75,7 @@ export class IncidentCollector {
   #onNodeEvent(run: Run, event: LabEvent): void {
     const signature = run.mode.driver === undefined ? undefined : fatalLineOf(event)?.signature
     if (signature === undefined || event.text === undefined) return
-    const explained = run.damaged.get(String(event.node)) ?? null
+    const explained = run.injected.damaged.get(String(event.node)) ?? null
     const isKnown = this.incidents.some((known) => known.signature === signature && known.explained === explained)
     if (!isKnown) this.#addIncident({ kind: 'log', text: event.text, signature, explained })
   }
@@ -85,7 +85,7 @@ export class IncidentCollector {
     const signature = fatalLineOf(event)?.signature
     const id = String(node)
     const isApplication = run.mode.driver !== undefined && appIds(run.settings).includes(id)
-    const lastFault = isApplication ? run.lastFault : null
+    const lastFault = isApplication ? run.injected.lastFault : null
     const explained = this.#explainExit(run, id, reason === 'halted')
     this.#addIncident(
       { kind: 'death', text, explained, ...(signature !== undefined && { signature }), ...(lastFault !== null && { lastFault }) },
@@ -115,7 +115,7 @@ export class IncidentCollector {
     if (this.#excusesBug && run.options.bug !== 'none') return `the bug switched on for this run: ${run.options.bug}`
     if (isSupervised(run, node)) return 'app-restart=always, which restarts the application'
     // A real server has no way to say that it halts on purpose, and an older copy breaks what our own protocols assume of a disk.
-    const damage = run.damaged.get(node) ?? null
+    const damage = run.injected.damaged.get(node) ?? null
     if (!halted) return run.mode.driver !== undefined || damage === 'disk restore' ? damage : null
     if (this.#amnesiac) return '"wipe as=amnesiac", which deliberately makes a node forget its votes'
     if (run.options.sync === 'never') return 'sync=never, which acknowledges writes before they are on disk'
@@ -129,7 +129,8 @@ function hasVerdict(verdict: unknown): verdict is Omit<NamedVerdict, 'name'> {
 }
 
 /** Returns the likely cause of an unexpected outage: a deliberate bug or changed settings, which the health prediction does not model. */
-function explainFinding({ options, changed }: Run, excusesBug: boolean): string | null {
+function explainFinding({ options, record }: Run, excusesBug: boolean): string | null {
+  const changed = record.settingChanges
   if (excusesBug && options.bug !== 'none') return `the bug switched on for this run: ${options.bug}`
   return changed.length === 0 ? null : `the lab set ${changed.map(({ name, value }) => `${name}=${value}`).join(' ')}`
 }

@@ -14,7 +14,7 @@ const TIMEOUT_CODES: readonly unknown[] = ['degraded', 'unhealthy']
  */
 export async function checkTermination(lab: Lab, hasExcusedBug: boolean): Promise<CheckResult> {
   const recovered = await lab.typeAs('lab', 'recover')
-  lab.run.recovery.isUnhealthy = !recovered.ok
+  lab.run.record.recovery.noteFinalRecover(recovered.ok)
   const result: CheckResult = {
     name: 'termination',
     verdict: recovered.ok ? 'valid' : 'invalid',
@@ -46,7 +46,8 @@ interface Excuse {
  * excuse, or only a possible one if the prediction is uncertain.
  */
 function excuseOfFailedRecovery({ run, exercised }: Lab, hasExcusedBug: boolean): Excuse | null {
-  const { damaged, health, options } = run
+  const { health, options } = run
+  const { damaged } = run.injected
   if (hasExcusedBug) return { why: `the deliberate bug "${options.bug}" is enabled in this run, and can prevent recovery`, isCertain: true }
   const outageExcuse = outageExcuseOf(run)
   if (outageExcuse !== null) return { why: outageExcuse, isCertain: true }

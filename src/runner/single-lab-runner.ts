@@ -201,7 +201,7 @@ class SuiteRunner {
       lab.session.markNs = startNs
       await this.#runBlocks(lab)
       // A load may run on until the final checks stop it, for a time that differs between configurations.
-      if (this.#shouldContinue && lab.run.periods.current !== null) lab.run.periods.change(null, lab.run.clock.nowNs())
+      if (this.#shouldContinue && lab.run.record.periods.current !== null) lab.run.record.periods.change(null, lab.run.clock.nowNs())
       await this.#crashEnd.whenDue()
       if (this.#hasEndedAtReset) await lab.ready()
       if (this.#shouldContinue) await awaitScheduledCommands(lab, this.#stopping.signal, { ofRepeatedOnly: false })
@@ -236,8 +236,9 @@ class SuiteRunner {
       failBlockWithError(this.#blocks.findLast((block) => block.begun) ?? this.#blocks[0], error)
     }
     this.#servers = serverResultOf(lab.run)
-    lab.run.holdsFolder = true
-    await this.#tolerateWriteError(() => lab.close()).catch((error: unknown) => failBlockWithError(this.#blocks.at(-1), error))
+    await this.#tolerateWriteError(() => lab.close({ holdsFolder: true })).catch((error: unknown) =>
+      failBlockWithError(this.#blocks.at(-1), error),
+    )
     if (this.#hasTable(lab)) await this.#measureFigures(lab)
     return { checks: [...this.#checksBeforeResets, ...checks], healthTimeline }
   }
@@ -273,7 +274,7 @@ class SuiteRunner {
   }
 
   #hasTable({ run }: Lab): boolean {
-    return this.#options.labRun.configuration !== undefined || run.periods.names.length > 0
+    return this.#options.labRun.configuration !== undefined || run.record.periods.names.length > 0
   }
 
   /** Call after the cluster has ended, which a long computation would stall. */

@@ -19,7 +19,9 @@ export interface StatedDivergence {
  * recovery, which is itself a change.
  */
 export function statedDivergenceOf(lab: Lab, commands: readonly ParsedCommand[]): StatedDivergence | null {
-  const { changes, history, mode, chaos } = lab.run
+  const { history, mode } = lab.run
+  const { changes } = lab.run.record
+  const { chaos } = lab.run.injected
   const check = liveChecksOf(mode).find(({ comparesReplicas }) => comparesReplicas)?.name
   if (check === undefined) return null
   const statedNs = timeOfDenial(lab, commands, check)

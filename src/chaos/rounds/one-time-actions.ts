@@ -65,7 +65,7 @@ async function tryUntilSuccess(run: Run, name: string, signal: AbortSignal): Pro
 }
 
 /** Whether the action has succeeded, but at no node twice. */
-function hasOnlyFirstSuccesses({ actions }: Run, name: string): boolean {
+function hasOnlyFirstSuccesses({ record: { actions } }: Run, name: string): boolean {
   const nodes = actions.runs.filter((run) => run.name === name && run.status === 'ok').map(({ node }) => node)
   return nodes.length > 0 && new Set(nodes).size === nodes.length
 }

@@ -44,7 +44,7 @@ export function tallyWrites(run: Run, sinceNs = 0): WriteTally {
   const endNs = Math.min(run.history.recorder.completeUpToNs, run.clock.nowNs())
   for (const fromNs of open.values()) writes.push({ fromNs, toNs: endNs, outcome: 'open' })
   faultsNs.sort((a, b) => a - b)
-  const tracker = new OutageTracker(allowancesOf(writes, { faultsNs, slowLinks: run.applicationLinks.slow }))
+  const tracker = new OutageTracker(allowancesOf(writes, { faultsNs, slowLinks: run.application.links.slow }))
   for (const { toNs, outcome, ...write } of writes) {
     const fromNs = Math.max(write.fromNs, sinceNs)
     if (toNs >= sinceNs && (outcome !== 'open' || tracker.isLate({ fromNs, toNs }))) tracker.add(fromNs, toNs, outcome === 'acknowledged')
@@ -53,10 +53,10 @@ export function tallyWrites(run: Run, sinceNs = 0): WriteTally {
 }
 
 /** Returns the periods in which the primary took no writes, or a hold kept the application from it; undefined without a primary. */
-export function databaseOutages({ driver: { primaryRecord }, applicationLinks }: Run): readonly Span[] | undefined {
+export function databaseOutages({ driver: { primaryRecord }, application }: Run): readonly Span[] | undefined {
   if (primaryRecord === undefined) return undefined
   // A hold ends for the application when another server takes over.
-  const held = applicationLinks.held.map(({ fromNs, toNs }) => {
+  const held = application.links.held.map(({ fromNs, toNs }) => {
     const failover = primaryRecord.failovers.find((each) => each.toNs > fromNs)
     return { fromNs, toNs: Math.min(toNs, failover?.toNs ?? toNs) }
   })

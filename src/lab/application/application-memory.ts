@@ -17,13 +17,13 @@ export function mayAnswerFromMemory(run: Run, { isApplication, read }: HttpWorkl
 }
 
 export function isFreshlyRestarted(run: Run): boolean {
-  return run.applicationState.restartedAt === progressOf(run)
+  return run.application.state.restartedAt === progressOf(run)
 }
 
 /** Call it once the application has finished its queued work. */
 export async function noteStateBeforeRestart(run: Run, servesRead: boolean): Promise<void> {
   const servers = await run.driver.applicationRecord?.servers()
-  if (servers !== undefined) run.applicationState.beforeRestarts.push({ atNs: run.clock.nowNs(), servers, servesRead })
+  if (servers !== undefined) run.application.state.beforeRestarts.push({ atNs: run.clock.nowNs(), servers, servesRead })
 }
 
 /** Restarts the running copies. Returns why that was not possible, or null. */
@@ -39,6 +39,6 @@ export async function clearMemory(run: Run, workload: HttpWorkload): Promise<str
     return `the restart before the last read failed (${messageOf(error)}); ${advice}`
   }
   await run.refresh()
-  run.applicationState.restartedAt = progressOf(run)
+  run.application.state.restartedAt = progressOf(run)
   return null
 }

@@ -44,7 +44,7 @@ export function unusedDatabaseOf(run: Run): string | undefined {
   const firstNs = writes[0]?.invoke.time
   // An application that rejects every write, as for a missing login, has had no reason to use the database.
   if (firstNs === undefined) return undefined
-  const servers = run.applicationState.firstStateAfter(firstNs)?.servers
+  const servers = run.application.state.firstStateAfter(firstNs)?.servers
   if (servers === undefined) return undefined
   const copies = appIds(run.settings).join(' ')
   if (!servers.some(({ connectedNs, sentNs }) => connectedNs > 0 || sentNs > 0)) return `${copies} never connected to the database`
@@ -82,6 +82,6 @@ export function leavesNoWork(run: Run): boolean {
   return traffic.requestsNs.every((ns) => {
     for (let request = requests[next]; request !== undefined && request.invoke.time <= ns; request = requests[++next])
       busyUntilNs = Math.max(busyUntilNs, endOf(request))
-    return ns <= busyUntilNs || run.applicationState.reads.periods.some(({ fromNs, toNs }) => ns >= fromNs && ns <= toNs)
+    return ns <= busyUntilNs || run.application.state.reads.periods.some(({ fromNs, toNs }) => ns >= fromNs && ns <= toNs)
   })
 }

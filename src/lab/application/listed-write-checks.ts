@@ -14,6 +14,7 @@ import { settle, unknownUntil } from '../checks/final-reads.ts'
 import { checkRetryAdvice } from '../checks/mode-checks.ts'
 import { nodeDemands } from '../checks/recovery/demands.ts'
 import { awaitRecovery, canAwaitRecovery } from '../checks/recovery/recovery-wait.ts'
+import type { CheckPolicy } from '../run/check-policy.ts'
 import type { TimedVerdict } from '../run/checking/unchecked-operations.ts'
 import type { Run } from '../run/run.ts'
 import { clearMemory, isFreshlyRestarted, mayAnswerFromMemory, noteStateBeforeRestart } from './application-memory.ts'
@@ -27,11 +28,11 @@ import { noteStall } from './stalled-work.ts'
 const UNCLEAR_LOSS =
   'The lab cannot tell whether replication or the application caused that. Check that the application answers only after the database has, and passes its errors on'
 
-export async function judgeListedWrites(run: Run, workload: HttpWorkload, name: string): Promise<TimedVerdict> {
+export async function judgeListedWrites(run: Run, workload: HttpWorkload, name: string, policy: CheckPolicy): Promise<TimedVerdict> {
   if (name === READ_RECOVERS && workload.read !== null) return { verdict: await judgeReadRecovery(run, workload), atNs: run.clock.nowNs() }
-  const earlier = name === WORK_COMPLETES ? run.applicationState.stall : undefined
-  const judged = earlier ?? judgeWithoutRead(run, workload, name) ?? (await readAndJudge(run, workload, name))
-  const { stall } = run.applicationState
+  const earlier = name === WORK_COMPLETES ? run.application.state.stall : undefined
+  const judged = earlier ?? judgeWithoutRead(run, workload, name) ?? (await readAndJudge(run, workload, name, policy))
+  const { stall } = run.application.state
   const atNs = run.clock.nowNs()
   // The checkers count the writes. The last read, or the traffic up to now, is evidence too.
   const verdict = judged.verdict === 'valid' ? { ...judged, evidence: withObservation(judged.evidence, atNs) } : judged
@@ -46,7 +47,7 @@ export async function judgeListedWrites(run: Run, workload: HttpWorkload, name: 
  * read if the traffic shows that no work is left. Under a fault it does, since the read may have a connection of its own that hangs.
  */
 function judgeWithoutRead(run: Run, workload: HttpWorkload, name: string): Verdict | undefined {
-  const isQuiet = !run.load.running && run.chaos === null && run.faults().length === 0
+  const isQuiet = !run.load.running && run.injected.chaos === null && run.faults().length === 0
   if (name !== WORK_COMPLETES || workload.hasWorker === true || !isQuiet || !mayAnswerFromMemory(run, workload) || !leavesNoWork(run))
     return undefined
   const writes = acknowledgedWrites(run)
@@ -76,7 +77,7 @@ function planReads(run: Run, name: string): ReadPlan {
     acknowledged: acknowledged.map(({ id }) => id),
     required: acknowledged.filter(({ write }) => causeOf(write) !== 'replication').map(({ id }) => id),
     // A worker must go on while the old primary is still away. The end of that fault could free it, and hide the stall.
-    waits: name === WORK_COMPLETES ? !run.load.running && run.chaos === null : checkRetryAdvice(run) === null,
+    waits: name === WORK_COMPLETES ? !run.load.running && run.injected.chaos === null : checkRetryAdvice(run) === null,
   }
 }
 
@@ -86,7 +87,7 @@ function mayHaveStalled(run: Run, { isApplication, hasWorker }: HttpWorkload, pl
   return hasWorker === true || unlisted.at(-1) === plan.required.at(-1)
 }
 
-async function readAndJudge(run: Run, workload: HttpWorkload, name: string): Promise<Verdict> {
+async function readAndJudge(run: Run, workload: HttpWorkload, name: string, policy: CheckPolicy): Promise<Verdict> {
   if (workload.read === null) return nothingJudged('the workload defines no read request. Add a line such as "read: GET /orders"')
   if (workload.read.hasId && name === NO_DUPLICATES)
     return nothingJudged(
@@ -96,7 +97,7 @@ async function readAndJudge(run: Run, workload: HttpWorkload, name: string): Pro
   const plan = planReads(run, name)
   if (plan.acknowledged.length === 0 && name !== NO_DUPLICATES) return judge(statedEvidence(workload, {}))
   const unsettled = await settle(run)
-  if (!workload.isApplication && canAwaitRecovery(run)) await awaitRecovery(run, nodeDemands(run, ['read']), run.clock.nowNs())
+  if (!workload.isApplication && canAwaitRecovery(run, policy)) await awaitRecovery(run, nodeDemands(run, ['read']), run.clock.nowNs())
   let reader = new Reader(run, workload, plan)
   // The application first finishes its queued work, which a restart could lose or repeat.
   let answers = await reader.awaitFinalAnswers()
@@ -104,13 +105,13 @@ async function readAndJudge(run: Run, workload: HttpWorkload, name: string): Pro
   if (workload.isApplication) await noteStateBeforeRestart(run, answers.round.listed.size > 0 && !('command' in workload.read.source))
   let memory: string | null = null
   const unlisted = reader.unlisted(answers.round)
-  const isInDoubt = unlisted.length > 0 || run.applicationState.reads.suspects.length > 0
+  const isInDoubt = unlisted.length > 0 || run.application.state.reads.suspects.length > 0
   const needsFreshRead = mayAnswerFromMemory(run, workload) && (name !== WORK_COMPLETES || isInDoubt)
   if (needsFreshRead && answers.isChanging) return nothingJudged('the data was still changing during the last reads')
   if (needsFreshRead || (!answers.isChanging && mayHaveStalled(run, workload, plan, unlisted))) {
     const before = answers.round
     memory = await clearMemory(run, workload)
-    run.applicationState.unchangedSince = undefined
+    run.application.state.unchangedSince = undefined
     reader = new Reader(run, workload, plan)
     answers = await reader.awaitFinalAnswers()
     await probeRestartedSuspects(run, workload)

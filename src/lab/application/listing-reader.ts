@@ -63,7 +63,7 @@ export class Reader {
   async awaitFinalAnswers(): Promise<{ readonly round: Round; readonly isChanging: boolean }> {
     const run = this.#run
     const { patience } = run.options
-    const { applicationState } = run
+    const applicationState = run.application.state
     const catchUpMs = this.#workload.read?.catchUpMs ?? 0
     const startMs = run.clock.nowMs()
     for (let isAnnounced = false; ;) {
@@ -117,9 +117,9 @@ export class Reader {
     const proven = judge(FULL_EVIDENCE)
     if (proven.verdict === 'unknown') return proven
     const state = progressOf(run)
-    const last = run.applicationState.lastTestWrite
+    const last = run.application.state.lastTestWrite
     const hasGrown = last?.state === state ? last.hasGrown : await this.#growsByTestWrite(server, listing)
-    run.applicationState.lastTestWrite = { state, hasGrown }
+    run.application.state.lastTestWrite = { state, hasGrown }
     return withNotes(hasGrown ? proven : stated, ['the lab sent one extra write, to test whether the read returns all records'])
   }
 
@@ -219,7 +219,8 @@ export class Reader {
 
 /** Sends one read to a server. `reader` selects one of the checks' clients, so that several reads can be under way. */
 export async function sendRead(run: Run, via: EndpointId, key: string, reader: number, recorded: boolean): Promise<OperationResult> {
-  const { applicationState, clock } = run
+  const { clock } = run
+  const applicationState = run.application.state
   const client = await run.client(finalReadClients[reader % finalReadClients.length] ?? '')
   const timeoutMs = READ_TIMEOUT_MS[applicationState.hasSlowReads ? 'slow' : 'first'] * run.options.patience
   const fromNs = clock.nowNs()

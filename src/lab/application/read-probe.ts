@@ -41,12 +41,12 @@ export async function awaitReadRecovery(
   copies: readonly EndpointId[],
   signal = run.ending,
 ): Promise<ReadonlyMap<EndpointId, OperationResult>> {
-  const { reads } = run.applicationState
+  const { reads } = run.application.state
   const [fromNs, faults, faultCount] = [run.clock.nowNs(), run.faults(), run.history.recorder.faults().length]
   const wasAvailable = await isDatabaseAvailable(run)
   const failures = await probeAll(run, workload, copies, RECOVERY_MS, signal)
   const isUndisturbed = wasAvailable && run.history.recorder.faults().length === faultCount && !signal.aborted
-  if (!isUndisturbed || !isReadOfApplication(workload) || run.applicationState.areWritesUnserved) return failures
+  if (!isUndisturbed || !isReadOfApplication(workload) || run.application.state.areWritesUnserved) return failures
   const history = run.history.settle()
   for (const [copy, failure] of failures) {
     if (UNRELATED_CODES.includes(failure.code ?? '')) continue
@@ -59,7 +59,7 @@ export async function awaitReadRecovery(
 
 /** Call it after a restart. A copy that answers now proves that its read had not recovered by itself. */
 export async function probeRestartedSuspects(run: Run, workload: HttpWorkload): Promise<void> {
-  const suspects = liveCopiesOf(run, workload).filter((copy) => run.applicationState.reads.suspects.includes(copy))
+  const suspects = liveCopiesOf(run, workload).filter((copy) => run.application.state.reads.suspects.includes(copy))
   await probeAll(run, workload, suspects, WARM_UP_MS, run.ending)
 }
 
@@ -85,7 +85,7 @@ async function probeAll(run: Run, workload: HttpWorkload, copies: readonly Endpo
       await run.clock.delay(POLL_MS, signal)
       failure = await firstFailure(run, copy, keys, reader)
     }
-    if (failure === null) run.applicationState.reads.noteAnswer(copy, run.faults())
+    if (failure === null) run.application.state.reads.noteAnswer(copy, run.faults())
     else failures.set(copy, failure)
   }
   await Promise.all(copies.map(probe))

@@ -17,7 +17,7 @@ import { describeFailure, type Round } from './listing-reader.ts'
 import { awaitReadRecovery, isDatabaseAvailable, isReadOfApplication, liveCopiesOf, probeRestartedSuspects } from './read-probe.ts'
 
 export async function judgeReadRecovery(run: Run, workload: HttpWorkload): Promise<Verdict> {
-  const { reads } = run.applicationState
+  const { reads } = run.application.state
   if (reads.unrecovered !== undefined) return notRecovered(reads.unrecovered)
   // A command runs once, and needs no running copy.
   const copies = isReadOfApplication(workload)
@@ -43,8 +43,8 @@ function notRecovered(outage: ReadOutage): Verdict {
 
 /** Judges the copies that have not answered a check's reads, before the check restarts them. Returns whether one of them has answered now. */
 export async function judgeUnansweredCopies(run: Run, workload: HttpWorkload, { listed, failed }: Round): Promise<boolean> {
-  for (const copy of listed.keys()) run.applicationState.reads.noteAnswer(copy, run.faults())
-  if (run.lastFault === null || run.load.running || isFreshlyRestarted(run) || !(await canJudge(run, workload))) return false
+  for (const copy of listed.keys()) run.application.state.reads.noteAnswer(copy, run.faults())
+  if (run.injected.lastFault === null || run.load.running || isFreshlyRestarted(run) || !(await canJudge(run, workload))) return false
   const copies = liveCopiesOf(run, workload).filter((copy) => !listed.has(copy))
   const failures = await awaitReadRecovery(run, workload, copies)
   return copies.some((copy) => failed.has(copy) && !failures.has(copy))
@@ -67,8 +67,8 @@ export async function stopAfterJudgingRead(
 }
 
 async function canJudge(run: Run, workload: HttpWorkload): Promise<boolean> {
-  const { reads, areWritesUnserved } = run.applicationState
-  if (!isReadOfApplication(workload) || reads.unrecovered !== undefined || areWritesUnserved || run.chaos !== null) return false
+  const { reads, areWritesUnserved } = run.application.state
+  if (!isReadOfApplication(workload) || reads.unrecovered !== undefined || areWritesUnserved || run.injected.chaos !== null) return false
   return isDatabaseAvailable(run)
 }
 

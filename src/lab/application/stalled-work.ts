@@ -13,7 +13,7 @@ import type { Round } from './listing-reader.ts'
 export function* withStallCheck(run: Run, names: readonly string[]): Generator<string> {
   yield* names
   if (!names.includes(NOTHING_LOST)) return
-  const { stall, reads } = run.applicationState
+  const { stall, reads } = run.application.state
   if (!names.includes(WORK_COMPLETES) && stall !== undefined) yield WORK_COMPLETES
   if (!names.includes(READ_RECOVERS) && reads.unrecovered !== undefined) yield READ_RECOVERS
 }
@@ -30,7 +30,7 @@ export function noteStall(run: Run, { read, hasWorker }: HttpWorkload, { unliste
   const [earlier, later] = [idsOf(before), idsOf(after)]
   const resumed = new Set(unlisted.filter((id) => later.has(id)))
   // A list that has also dropped ids may be one page, in another order.
-  if (resumed.size === 0 || [...earlier].some((id) => !later.has(id)) || run.applicationState.stall?.verdict === 'invalid') return
+  if (resumed.size === 0 || [...earlier].some((id) => !later.has(id)) || run.application.state.stall?.verdict === 'invalid') return
   const history = run.history.settle()
   const writes = listedWrites(history)
   const stalled = writes.filter(({ id }) => resumed.has(id))
@@ -41,7 +41,7 @@ export function noteStall(run: Run, { read, hasWorker }: HttpWorkload, { unliste
     history.fAt(at) === READ && history.timeAt(at) > (newestListedNs ?? 0) && history.timeAt(at) < stalledNs
   const mayBeCached =
     hasWorker !== true && read?.needsRestart === true && (newestListedNs === undefined || history.count('invoke', couldFillCache) > 0)
-  run.applicationState.stall = mayBeCached
+  run.application.state.stall = mayBeCached
     ? nothingJudged(MAY_BE_CACHED)
     : stalledUntilRestart(stalled, writes, (read?.catchUpMs ?? 0) * run.options.patience)
 }

@@ -1,34 +1,27 @@
 /** Collects the evidence that only a lab's end permits, because it consumes what the user's clients would get: jobs, and events of watches. */
+
 import type { CheckSpec } from '../../checkers/checker.ts'
 import { withLeftOut } from '../../checkers/scope.ts'
+import type { CheckPolicy } from '../run/check-policy.ts'
 import type { TimedVerdict } from '../run/checking/unchecked-operations.ts'
 import type { Run } from '../run/run.ts'
 import { announceWait } from './final-reads.ts'
 import { drainJobs, unlistedQueues } from './job-drain.ts'
 import { drainWatches, laggingWatches } from './watch-drain.ts'
 
-/** Lets the checks in `work` drain, since no client of the user follows them. */
-export async function withFinalDrain<T>(run: Run, work: () => Promise<T>): Promise<T> {
-  run.finalDrain = 'always'
-  try {
-    return await work()
-  } finally {
-    run.finalDrain = 'never'
-  }
-}
-
 /** `judge` makes the check's final reads, and judges the history. It is called again after a drain. */
 export async function judgeWithFinalDrain(
   run: Run,
   { name, drains }: CheckSpec,
+  policy: CheckPolicy,
   judge: () => Promise<TimedVerdict>,
 ): Promise<TimedVerdict> {
   const first = await judge()
-  const isWanted = run.finalDrain === 'always' || (run.finalDrain === 'if-unknown' && first.verdict.verdict === 'unknown')
+  const isWanted = policy === 'final' || (policy === 'closing' && first.verdict.verdict === 'unknown')
   // A violation that the lab has already shown stands. A drain could excuse it, by delivering a job that a `take` had overlooked.
-  const isDecided = first.verdict.verdict === 'invalid' && run.checked.get(name)?.verdict.verdict === 'invalid'
-  const isBusy = run.load.running || run.chaos !== null
-  if (drains === undefined || !isWanted || isDecided || isBusy || !run.makesFinalReads) return first
+  const isDecided = first.verdict.verdict === 'invalid' && run.record.checked.get(name)?.verdict.verdict === 'invalid'
+  const isBusy = run.load.running || run.injected.chaos !== null
+  if (drains === undefined || !isWanted || isDecided || isBusy) return first
   const gaps = await (drains === 'queues' ? drainUnlistedQueues(run) : drainLaggingWatches(run))
   if (gaps === null) return first
   const last = await judge()

@@ -12,6 +12,7 @@ import type { EndpointId } from '../../protocol/machine.ts'
 import type { FinalReadScope } from '../../protocol/mode.ts'
 import { judgeMissedWrite } from '../../verdict/missed-write.ts'
 import { abortableDelay } from '../context/command-context.ts'
+import type { CheckPolicy } from '../run/check-policy.ts'
 import { type ReadPlan, type ReadResult, readInRounds } from '../run/checking/final-read-rounds.ts'
 import type { TimedVerdict } from '../run/checking/unchecked-operations.ts'
 import type { Run } from '../run/run.ts'
@@ -30,7 +31,7 @@ const DRAIN_PAUSE_MS = 1_000
 /** A shorter wait is not announced. */
 const SILENT_WAIT_MS = 1_000
 
-type ReadWish = Pick<CheckSpec, 'wantsReads' | 'of'>
+type ReadWish = Pick<CheckSpec, 'wantsReads' | 'of'> & { readonly policy: CheckPolicy }
 type Judge = () => Promise<TimedVerdict>
 
 interface Attempt {
@@ -47,7 +48,7 @@ export async function judgeAfterFinalReads(run: Run, wish: ReadWish, judge: Judg
   if (wish.wantsReads === undefined) return judge()
   const unsettled = await settle(run)
   const checked = await (wish.wantsReads === 'every-message'
-    ? drainAndJudge(run, judge, unsettled)
+    ? drainAndJudge(run, wish.policy, judge, unsettled)
     : judgeReads(run, wish, judge, unsettled))
   const leftOut =
     unsettled === null || checked.verdict.why.includes(unsettled) ? [] : [`the last reads may have come too early: the lab ${unsettled}`]
@@ -56,32 +57,33 @@ export async function judgeAfterFinalReads(run: Run, wish: ReadWish, judge: Judg
 
 async function judgeReads(run: Run, wish: ReadWish, judge: Judge, unsettled: string | null): Promise<TimedVerdict> {
   const attempt = (): Promise<Attempt> => readAndJudge(run, wish, judge)
-  const first = await (unsettled === null ? outlastRecovery(run, attempt) : attempt())
+  const first = await (unsettled === null ? outlastRecovery(run, wish.policy, attempt) : attempt())
   return first.checked.verdict.missed === true ? judgeMiss(run, first, unsettled, attempt) : first.checked
 }
 
 /** At the end of a lab, waits for the nodes and keys that have not served their reads, and then judges what they return. */
-async function outlastRecovery(run: Run, attempt: () => Promise<Attempt>): Promise<Attempt> {
+async function outlastRecovery(run: Run, policy: CheckPolicy, attempt: () => Promise<Attempt>): Promise<Attempt> {
   const fromNs = run.clock.nowNs()
   for (let attempts = 1; ; attempts++) {
     const last = await attempt()
     const isDecided = last.checked.verdict.verdict === 'invalid' && last.checked.verdict.missed !== true
-    if (last.reads === null || isDecided || attempts === MAX_ATTEMPTS || !canAwaitRecovery(run)) return last
+    if (last.reads === null || isDecided || attempts === MAX_ATTEMPTS || !canAwaitRecovery(run, policy)) return last
     const demands = missedReadDemands(run, last.reads)
     if (demands.length === 0 || !(await awaitRecovery(run, demands, fromNs))) return last
   }
 }
 
 /** A missing message may be on its way back from a consumer that has gone, so the drain is repeated for some time. */
-async function drainAndJudge(run: Run, judge: Judge, unsettled: string | null): Promise<TimedVerdict> {
+async function drainAndJudge(run: Run, policy: CheckPolicy, judge: Judge, unsettled: string | null): Promise<TimedVerdict> {
+  const mayDrain = policy !== 'history-only'
   let endNs: number | undefined
   for (;;) {
-    const gap = run.makesFinalReads ? await drainQueues(run) : null
+    const gap = mayDrain ? await drainQueues(run) : null
     const checked = await judge()
     if (checked.verdict.missed !== true) return checked
     endNs ??= run.clock.nowNs() + CATCH_UP_MS * run.options.patience * 1e6
     const advice = checkRetryAdvice(run)
-    if (advice !== null || !run.makesFinalReads || run.ending.aborted || run.clock.nowNs() >= endNs) {
+    if (advice !== null || !mayDrain || run.ending.aborted || run.clock.nowNs() >= endNs) {
       const doubt = advice ?? gap ?? (unsettled === null ? null : `the lab ${unsettled}`)
       return doubt === null ? checked : { ...checked, verdict: unknownUntil(`a message may still arrive: ${doubt}`, checked.verdict) }
     }
@@ -108,14 +110,14 @@ function scopeOf(run: Run): FinalReadScope | undefined {
 }
 
 /** At the end of a lab, the reads are not repeated for longer than the recovery time, and not at all once that has run out. */
-function retryMsOf(run: Run): number | undefined {
-  if (run.recovery.failure !== null) return 0
-  return canAwaitRecovery(run) ? recoveryMs(run) : undefined
+function retryMsOf(run: Run, policy: CheckPolicy): number | undefined {
+  if (run.record.recovery.failure !== null) return 0
+  return canAwaitRecovery(run, policy) ? recoveryMs(run) : undefined
 }
 
-function planOf(run: Run, { wantsReads, of }: ReadWish): ReadPlan {
+function planOf(run: Run, { wantsReads, of, policy }: ReadWish): ReadPlan {
   const history = run.history.settle()
-  const common = { scope: scopeOf(run), record: run.operate.bind(run), retryMs: retryMsOf(run) }
+  const common = { scope: scopeOf(run), record: run.operate.bind(run), retryMs: retryMsOf(run, policy) }
   const fixed = (f: string, keys: readonly string[]): ReadPlan => ({ ...common, f, keysAt: () => keys })
   const store = modeStores.find(({ name }) => name === of)
   if (store !== undefined) return fixed(store.readAllOperation, usedObjects(history, store))
@@ -129,7 +131,7 @@ function planOf(run: Run, { wantsReads, of }: ReadWish): ReadPlan {
 
 async function readAndJudge(run: Run, wish: ReadWish, judge: Judge): Promise<Attempt> {
   const plan = planOf(run, wish)
-  if (!run.makesFinalReads || !run.mode.operations.includes(plan.f) || plan.keysAt(undefined).length === 0)
+  if (wish.policy === 'history-only' || !run.mode.operations.includes(plan.f) || plan.keysAt(undefined).length === 0)
     return { checked: withGaps(run, await judge(), []), judged: [], disagreement: null, reads: null }
   let reads = await readInRounds(run, plan)
   if (wish.wantsReads === 'every-key-twice' && reads.unanswered.length === 0) reads = await readInRounds(run, plan)
@@ -151,7 +153,7 @@ async function readAndJudge(run: Run, wish: ReadWish, judge: Judge): Promise<Att
 
 /** Adds to a verdict what could not be read, and what the user can do about it. */
 function withGaps(run: Run, checked: TimedVerdict, reads: readonly ReadResult[], disagreement: Disagreement | null = null): TimedVerdict {
-  const readers = run.recovery.baseline?.get('get') ?? 0
+  const readers = run.record.recovery.baseline?.get('get') ?? 0
   const mayIgnoreReads = run.mode.data?.finalReads?.mayIgnoreReads === true || (readers > 0 && readers < run.options.nodes)
   const { leftOut, notes } = describeGaps(reads, { excusesSilence: run.faults().length > 0 || mayIgnoreReads })
   const found = checked.verdict

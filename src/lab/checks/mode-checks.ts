@@ -77,7 +77,7 @@ async function judgeSafety(run: Run, { safety, reads }: ModeCheck): Promise<Verd
 
 /** Polls until the judge agrees (`valid`) or the time is over (`invalid`). Under faults or load, a failure gives `unknown` instead. */
 async function awaitLiveness(run: Run, check: ModeCheck, judge: Judge): Promise<Verdict> {
-  const ms = (check.withinMs?.(run.settings, run.cluster.ids.length) ?? 0) * run.options.patience + run.backOffMs
+  const ms = (check.withinMs?.(run.settings, run.cluster.ids.length) ?? 0) * run.options.patience + run.injected.backOffMs
   const endNs = run.clock.nowNs() + ms * 1e6
   for (;;) {
     const verdict = await judgeSample(run, judge)
@@ -126,7 +126,7 @@ export async function awaitLoadReports({ clock, load, history }: Run, signal: Ab
 /** Returns what prevents a conclusive check and which command removes it, or null if nothing does. */
 export function checkRetryAdvice(run: Run): string | null {
   if (run.load.running) return 'a load is running. Type "load stop", then check again'
-  if (run.chaos !== null) return 'chaos is running. Type "recover", then check again'
+  if (run.injected.chaos !== null) return 'chaos is running. Type "recover", then check again'
   const faults = run.faults()
   return faults.length === 0 ? null : `faults are still active (${faults.join(', ')}). Type "recover", then check again`
 }

@@ -39,14 +39,14 @@ export async function runAction(
   const isAtLeader = leadersOf(run).includes(request.node)
   const outcome = await runCommand(run, request, key, signal)
   const endNs = run.clock.nowNs()
-  run.actions.runs.push({
+  run.record.actions.runs.push({
     ...request,
     key: run.mode.faults?.actionTraits?.[request.name]?.takesKey === true ? key : null,
     status: outcome.status === 'ok' ? 'ok' : outcome.status === 'unknown' ? 'timeout' : 'fail',
     answer: outcome.text ?? '',
     beginMs: beginNs / 1e6,
     endMs: endNs / 1e6,
-    isCalm: run.faultPeriods.between(beginNs, endNs).length === 0,
+    isCalm: run.record.faultPeriods.between(beginNs, endNs).length === 0,
     isAtLeader,
   })
   return outcome

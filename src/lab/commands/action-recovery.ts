@@ -36,7 +36,7 @@ interface Setback {
 export async function checkActionRecovery(scope: Scope, except: readonly string[] = []): Promise<Verdict> {
   const { run } = scope
   const verdict = await judge(scope, except)
-  run.checked.set(ACTIONS_RECOVER, { atNs: run.clock.nowNs(), verdict })
+  run.record.checked.set(ACTIONS_RECOVER, { atNs: run.clock.nowNs(), verdict })
   run.events.emit('check', undefined, { name: ACTIONS_RECOVER, verdict })
   return verdict
 }
@@ -118,7 +118,7 @@ function passed({ clock }: Run, why: string, observations: number): Verdict {
 
 function whyNoVerdict(run: Run, signal: AbortSignal): string | null {
   if (signal.aborted) return 'the check was stopped'
-  const faults = run.chaos === null ? run.faults() : ['chaos']
+  const faults = run.injected.chaos === null ? run.faults() : ['chaos']
   return faults.length === 0 ? null : `an action may fail while a fault is in force (${faults.join(', ')}). Put "recover" before the check`
 }
 
@@ -141,7 +141,7 @@ async function verdictIfOverdue({ run }: Scope, trial: ActionTrial, fromNs: numb
   const stalledMs = lost?.stalledMs ?? 0
   const isHindered = lost?.isStarved === true || waitedMs - stalledMs < limitMs
   if (isHindered && waitedMs < MAX_LIMITS_WITH_STALLS * limitMs) return null
-  const damaged = [...run.damaged.keys()]
+  const damaged = [...run.injected.damaged.keys()]
   if (damaged.length > 0) return nothingJudged(`${facts}, but the lab has damaged the files of ${damaged.join(' ')}`)
   if (trial.mayBeChance) {
     const why = `${facts}. That may be chance, since it had succeeded in ${before} before. Its last answers: ${quoted(failures)}`

@@ -41,13 +41,13 @@ export class ActionTrial {
 
   constructor(run: Run, name: string, traits: ActionTraits) {
     this.name = name
-    this.earlier = run.actions.runs.filter((own) => own.name === name)
+    this.earlier = run.record.actions.runs.filter((own) => own.name === name)
     this.#run = run
     this.#traits = traits
     this.#record = recordOf(this.earlier, traits)
     this.#random = seededRandom(`${run.options.seed}/recovery/${name}/${this.earlier.length}`)
     const { failoverMs = 0 } = run.mode.chaos?.(run.settings, run.driver.nodes.length).choices ?? {}
-    const usualMs = actionRecoveryMs(traits, Math.max(failoverMs, run.actions.failoverMs)) * run.options.patience
+    const usualMs = actionRecoveryMs(traits, Math.max(failoverMs, run.record.actions.failoverMs)) * run.options.patience
     const refusalMs = traits.recoversWithinMs === undefined ? longestRefusalMs(this.#record) : 0
     this.#wasRefusedLonger = refusalMs > usualMs
     this.limitMs = this.#wasRefusedLonger ? usualMs : Math.max(usualMs, REFUSALS * refusalMs)
@@ -55,7 +55,7 @@ export class ActionTrial {
 
   /** The runs since the check began. */
   get tries(): ActionRun[] {
-    return this.#run.actions.runs.filter(({ name }) => name === this.name).slice(this.earlier.length)
+    return this.#run.record.actions.runs.filter(({ name }) => name === this.name).slice(this.earlier.length)
   }
 
   /** The running members that have the action. */

@@ -42,9 +42,9 @@ export async function executeAssertion(scope: CommandScope, command: AssertionCo
 }
 
 function changePeriod({ run }: CommandScope, name: string | null): CommandOutcome {
-  const { current } = run.periods
+  const { current } = run.record.periods
   if (name === null && current === null) throw new Refusal('no period is going on. To begin one, type "period NAME"')
-  run.periods.change(name, run.clock.nowNs())
+  run.record.periods.change(name, run.clock.nowNs())
   return ok(name === null ? `the period "${current}" has ended` : `the period "${name}" begins`)
 }
 
@@ -57,7 +57,7 @@ async function expectAndWarn(scope: CommandScope, expectation: Expectation): Pro
   const isWatched = time?.kind === 'for' || time?.steadyMs !== undefined
   const isFirst = session.isIdleSinceMark && !isWatched
   const startNs = run.clock.nowNs()
-  const followsLastChange = session.mark.ns - (run.changes.last?.atNs ?? 0) < WAITED_NS
+  const followsLastChange = session.mark.ns - (run.record.changes.last?.atNs ?? 0) < WAITED_NS
   const outcome = await expectOfEndedRequests(scope, expectation)
   if (isWatched || run.clock.nowNs() - startNs >= WAITED_NS) session.isIdleSinceMark = false
   if (outcome.status !== 'ok') return outcome

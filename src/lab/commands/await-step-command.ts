@@ -21,7 +21,7 @@ type Named<Name> = Extract<AwaitStepCommand, { name: Name }>
 
 export async function executeAwaitLog(scope: CommandScope, { servers, pattern, withinMs }: Named<'await-log'>): Promise<CommandOutcome> {
   const { run } = scope
-  const origin = run.stepOrigin.current
+  const origin = run.record.stepOrigin.current
   const { atNs, description } = origin
   const { ids } = await resolveNodes(scope, servers)
   const logs = ids.map((id) => progressOf(run).logOf(id))
@@ -39,7 +39,7 @@ export async function executeAwaitLog(scope: CommandScope, { servers, pattern, w
 export async function executeAwaitTraffic(scope: CommandScope, command: Named<'await-traffic'>): Promise<CommandOutcome> {
   const { run } = scope
   const { between, turns, withinMs } = command
-  const origin = run.stepOrigin.current
+  const origin = run.record.stepOrigin.current
   const { atNs, description } = origin
   const first = await resolveOneNode(scope, between[0], 'each side of await traffic')
   const second = await resolveOneNode(scope, between[1], 'each side of await traffic')

@@ -59,8 +59,8 @@ export async function executeData(
   if (command.name === 'mode-data' && command.effect === 'write') {
     // A later write of the same client to the key, such as `renew` or `unlock`, replaces the lease.
     const lease = `${clientOfCommand(scope.run, command)} ${command.key}`
-    if (command.leaseMs === undefined) scope.run.timers.delete(lease)
-    else scope.run.timers.set(lease, { text: command.text, endNs: sentNs + command.leaseMs * 1e6 })
+    if (command.leaseMs === undefined) scope.run.injected.timers.delete(lease)
+    else scope.run.injected.timers.set(lease, { text: command.text, endNs: sentNs + command.leaseMs * 1e6 })
   }
   const formatted = mode.data?.formatResult?.(operation, result.value ?? null)
   if (formatted !== undefined) return { ...outcome, value: formatted }
@@ -69,7 +69,11 @@ export async function executeData(
   return { ...ok(), ...(result.note !== undefined && { note: result.note }) }
 }
 
-function adviceOnSiblings({ splitWrites, settings }: Run, command: DataCommand, result: OperationResult): readonly string[] | null {
+function adviceOnSiblings(
+  { injected: { splitWrites }, settings }: Run,
+  command: DataCommand,
+  result: OperationResult,
+): readonly string[] | null {
   // If the last writer wins, no command makes siblings.
   if (command.name !== 'put' || settings.versions === 'lww') return null
   return splitWrites.record({ client: command.options.as ?? FIRST_CLIENT, key: command.key, value: command.value }, result)
@@ -121,7 +125,7 @@ export async function invokeOperation(
   const until = Math.max(defaultMs, options.timeoutMs ?? 0) > DEFAULT_OPERATION_TIMEOUT_MS ? scope.signal : undefined
   const client = options.as ?? FIRST_CLIENT
   const beginNs = run.clock.nowNs()
-  const logged = run.requests.begin(client, request, beginNs)
+  const logged = run.record.requests.begin(client, request, beginNs)
   const result = await run.operate(client, request, until)
   logged.result = result
   const timestamp = result.outcome === 'ok' && !READS_AND_BEGIN.includes(operation.f) ? result.facts?.timestamp : undefined

@@ -22,7 +22,7 @@ import { type ReportPart, type TextTableRow, textTable } from '../../util/text-t
 import { wrapLine } from '../../util/text-width.ts'
 import { liveChecksInUse } from '../checks/mode-checks.ts'
 import { hasTransfer } from '../checks/transaction-writes.ts'
-import { type CommandScope, resolveNodes } from '../context/command-context.ts'
+import { type CommandScope, policyOfScope, resolveNodes } from '../context/command-context.ts'
 import { readSubject } from '../context/subject-reader.ts'
 import { checksInUse } from '../expect/check-runner.ts'
 import { runChecks } from '../expect/check-sequence.ts'
@@ -89,7 +89,7 @@ async function status({ run }: CommandScope): Promise<string[]> {
     ...zoneLines(run.plan.zones),
     ...(run.options.bug === 'none' ? [] : [`BUG       ${run.options.bug}, on purpose`]),
     ...(faults.length === 0 ? ['faults    none'] : faults.map((fault, i) => `${i === 0 ? 'faults   ' : '         '} ${fault}`)),
-    ...activeTimers(run.timedFaults).map((timer) => `timer     ${describeTimer(timer, run.clock.nowNs())}`),
+    ...activeTimers(run.injected.timedFaults).map((timer) => `timer     ${describeTimer(timer, run.clock.nowNs())}`),
     ...(await accessLines(run)),
   ]
 }
@@ -248,7 +248,10 @@ async function check(scope: CommandScope, name: string | null, except: readonly 
   const { run } = scope
   const names = name === null ? await checksOfPlainCheck(run) : [name]
   if (names.length === 0) throw new Refusal(`${run.mode.name} mode has no checks`)
-  const verdicts = name === ACTIONS_RECOVER ? [{ name, verdict: await checkActionRecovery(scope, except) }] : await runChecks(run, names)
+  const verdicts =
+    name === ACTIONS_RECOVER
+      ? [{ name, verdict: await checkActionRecovery(scope, except) }]
+      : await runChecks(run, names, policyOfScope(scope))
   for (const { name: each, verdict } of verdicts) warnIfVerdictStale(scope, each, verdict)
   // List violations first, so that the output begins with them.
   const worstFirst = (['invalid', 'unknown', 'valid'] as const).flatMap((word) =>

@@ -127,9 +127,9 @@ async function after(scope: CommandScope, { ms, command, text }: AfterCommand, r
   using linkedSignal = new LinkedAbortSignal(run.ending, fault?.signal)
   const unschedule = announce(scope, text, command)
   // Like `for=`, a scheduled repair or end of the load limits the time for the commands that follow.
-  if (hasEffect(command, 'repair', 'load', 'chaos')) run.timers.set(command, { text, endNs: run.clock.nowNs() + ms * 1e6 })
+  if (hasEffect(command, 'repair', 'load', 'chaos')) run.injected.timers.set(command, { text, endNs: run.clock.nowNs() + ms * 1e6 })
   await run.clock.delay(ms, linkedSignal.signal)
-  run.timers.delete(command)
+  run.injected.timers.delete(command)
   unschedule()
   if (!linkedSignal.signal.aborted) await runAndReport(scope, command, linkedSignal.signal, runInner)
   if (fault !== null) session.endSchedule(fault)
@@ -158,12 +158,12 @@ async function repeat(scope: CommandScope, { ms, times, command, text }: EveryCo
     await run.clock.delay(ms, signal)
     unschedule()
     if (!signal.aborted) await runAndReport(scope, command, signal, runInner)
-    const first = round === 0 && client !== undefined && !signal.aborted ? run.requests.lastEndedOf(client) : undefined
+    const first = round === 0 && client !== undefined && !signal.aborted ? run.record.requests.lastEndedOf(client) : undefined
     if (client === undefined || first === undefined) continue
     repetition = { client, fromNs: first.startNs }
-    run.requests.repetitions.push(repetition)
+    run.record.requests.repetitions.push(repetition)
   }
-  if (repetition !== undefined) repetition.toNs = run.requests.lastEndedOf(repetition.client)?.endNs ?? repetition.fromNs
+  if (repetition !== undefined) repetition.toNs = run.record.requests.lastEndedOf(repetition.client)?.endNs ?? repetition.fromNs
   session.endSchedule(controller)
 }
 

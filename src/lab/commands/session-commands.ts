@@ -61,7 +61,8 @@ export async function executeReset(lab: LabPort, command: ResetCommand, line?: n
 
 /** Builds the options for `reset`. Reloads a user's protocol to pick up edits; if that fails, the cluster stays as it is. */
 async function optionsAfterReset(lab: LabPort, command: ResetCommand): Promise<RunOptions> {
-  const { options, changed } = lab.run
+  const { options } = lab.run
+  const changed = lab.run.record.settingChanges
   const { baseDir, patience, realTime, holdFolder, files, labDir, labCommands, defaults } = options
   const { source } = options.mode
   const wanted = command.mode ?? source?.path

@@ -26,14 +26,15 @@ export function isSwitchover({ mode }: Run, command: ParsedCommand): boolean {
 
 /** Call before a change is made. The returned function takes the kind that the change turned out to have, or null if nothing changed. */
 export function beginChange(scope: Scope, kind: ChangeKind, text: string, source: object): (made: ChangeKind | null) => void {
-  const { changes, clock } = scope.run
+  const { clock } = scope.run
+  const { changes } = scope.run.record
   const end = changes.begin({ kind, text, before: stateBefore(scope) }, source)
   return (made) => end(made === null ? null : { kind: made, atNs: clock.nowNs() })
 }
 
 /** Announces a change that `after`, `at`, `every` or `chaos` will make. Call the returned function when it has come, or never will. */
 export function scheduleChange(scope: Scope, kind: ChangeKind, text: string): () => void {
-  return scope.run.changes.schedule({ kind, text, atNs: scope.run.clock.nowNs(), before: stateBefore(scope) })
+  return scope.run.record.changes.schedule({ kind, text, atNs: scope.run.clock.nowNs(), before: stateBefore(scope) })
 }
 
 /** Whether the running processes still hold the data that they held before the change: it is recent, and no request has followed it. */
@@ -47,7 +48,7 @@ export function hasRequestSince({ history, clientIds }: Run, sinceNs: number): b
 }
 
 function stateBefore({ run, session }: Scope): EarlierState {
-  const { last } = run.changes
+  const { last } = run.record.changes
   const health = run.health.observed.state
   if (last !== null && isUnnoticed(run, last)) return { ...last.before, health: [...new Set([...last.before.health, health])] }
   return {

@@ -9,6 +9,7 @@ import { leaderLabelsOf } from '../../protocol/leader-labels.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import { argumentsOf, type ModeCommandSpec } from '../../protocol/mode-commands.ts'
 import type { JsonObject } from '../../util/exact-json.ts'
+import { type CheckPolicy, checkPolicyOf } from '../run/check-policy.ts'
 import { clusterPortOf } from '../run/cluster-inspector.ts'
 import { Refusal } from '../run/command-outcome.ts'
 import { addedWaitLimitOf } from '../run/lab-timers.ts'
@@ -35,10 +36,16 @@ export interface CommandScope {
   readonly scripted?: boolean | undefined
   /** Set while an `always` rule is evaluated. Returns where its counters start, which a new block does not change. */
   readonly ruleBaseline?: () => CountBaseline
+  /** Read it with `policyOfScope`, which knows the default. */
+  readonly checkPolicy?: CheckPolicy | undefined
   /** Set while a command with `for=` runs. */
   readonly timeLimit?: TimeLimit
   /** Aborted by ctrl-C, the time limit, or the end of the lab. */
   readonly signal: AbortSignal
+}
+
+export function policyOfScope({ run, checkPolicy }: Pick<CommandScope, 'run' | 'checkPolicy'>): CheckPolicy {
+  return checkPolicy ?? checkPolicyOf(run.options)
 }
 
 export interface TimeLimit {
@@ -66,7 +73,7 @@ export function noteAddedWait({ run, session, line }: CommandScope, startNs: num
 }
 
 /** Where a command came from. Nested commands have the origin of the top-level one. */
-export type CommandOrigin = Pick<CommandScope, 'author' | 'commandId' | 'line' | 'scripted'>
+export type CommandOrigin = Pick<CommandScope, 'author' | 'commandId' | 'line' | 'scripted' | 'checkPolicy'>
 
 export type ResolvedSet = Extract<SetResolution, { ok: true }>
 
@@ -100,7 +107,7 @@ export function setContextOf({ run, session }: Pick<CommandScope, 'run' | 'sessi
     isStandby: (id) => isStandby(views.get(id)?.status),
     ...(groups !== undefined && { groups }),
     ...(voters !== undefined && { voters }),
-    last: run.last,
+    last: run.injected.lastTargets,
     random: run.random,
     variable: (name) => session.variables.get(name),
     homes: (key) => homes?.(clusterPortOf(run), key).homes ?? [],
@@ -154,7 +161,7 @@ export async function resolveNodeGroups(scope: CommandScope, groups: readonly Se
 /** Remembers a fault's targets for commands like `restart last`. Only the user's faults count, not those of chaos. */
 export function rememberLastTargets({ run, author }: CommandScope, ids: readonly EndpointId[]): void {
   const processes = ids.filter((id) => hasDisk(run, id))
-  if (author === 'person' && processes.length > 0) run.last = processes
+  if (author === 'person' && processes.length > 0) run.injected.noteTargets(processes)
 }
 
 /** Returns all arguments of a mode's command by name. A node set becomes a list of ids in a view, and otherwise must name one node. */

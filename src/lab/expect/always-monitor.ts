@@ -239,7 +239,7 @@ export class AlwaysMonitor {
   /** Call when the cluster on which a rule has held ends. */
   #warnIfStale(rule: ArmedRule): void {
     const scope = this.#scopeOf(rule)
-    const { last } = scope.run.changes
+    const { last } = scope.run.record.changes
     if (coverageOf(rule.evidence, last) === 'stale')
       warnOfStaleEvidence(scope, `"always ${rule.expectation.text}" was not judged after "${last?.text}": ${whyUndecided(rule)}`)
     warnIfNoOperation(scope, rule.expectation)
@@ -252,7 +252,7 @@ export class AlwaysMonitor {
     const { judgement, brokenSinceNs, expectation, evidence } = rule
     if (judgement !== null) return judgement
     if (rule.doubt !== null) return this.#recordFailure(rule, rule.doubt, run)
-    if (coverageOf(evidence, run.changes.last) === 'none')
+    if (coverageOf(evidence, run.record.changes.last) === 'none')
       return this.#recordFailure(rule, { holds: false, undecided: true, actual: whyUndecided(rule) }, run)
     const { text } = expectation
     if (brokenSinceNs === null) {

@@ -1,6 +1,8 @@
 /** The subject `anomaly`: the anomalies among the history's transactions, whichever isolation level allows them. */
+
 import type { Verdict } from '../../checkers/checker.ts'
 import { STRICTEST_CHECK } from '../../checkers/transactions/recorded/check-specs.ts'
+import type { CheckPolicy } from '../run/check-policy.ts'
 import type { Run } from '../run/run.ts'
 import { judgeUnrecorded } from './check-runner.ts'
 
@@ -13,7 +15,7 @@ export interface AnomalyReading {
 }
 
 /** The verdict is not recorded as a check of the run, since the lab did not claim that its transactions are strictly serializable. */
-export async function readAnomalies(run: Run): Promise<AnomalyReading> {
-  const { verdict, why, anomalies: names = [] }: Verdict = await judgeUnrecorded(run, STRICTEST_CHECK)
+export async function readAnomalies(run: Run, policy: CheckPolicy): Promise<AnomalyReading> {
+  const { verdict, why, anomalies: names = [] }: Verdict = await judgeUnrecorded(run, STRICTEST_CHECK, policy)
   return { names, why: why.replace(`not ${STRICTEST_CHECK}: `, ''), isKnown: verdict === 'valid' || names.length > 0 }
 }

@@ -28,6 +28,7 @@ import { judgeAfterFinalReads } from '../checks/final-reads.ts'
 import { findModeCheck, runModeCheck } from '../checks/mode-checks.ts'
 import { storesUsedByTransactions } from '../checks/transaction-writes.ts'
 import { describeOutOfScope, judgeScope, SCOPE_CHECK } from '../checks/unjudged-kinds.ts'
+import type { CheckPolicy } from '../run/check-policy.ts'
 import { CHECK_LIMITS, checkInThread } from '../run/checking/checker-thread.ts'
 import type { TimedVerdict } from '../run/checking/unchecked-operations.ts'
 import { oldestOpenNs } from '../run/history-queries.ts'
@@ -55,7 +56,7 @@ export function checksInUse(run: Run): readonly string[] {
     if (findModeCheck(run, name) !== undefined || (judgesHttp && name === NOTHING_LOST)) return true
     if (http !== undefined && name === NO_DUPLICATES) return judgesHttp && http.read?.hasId === false
     if (http !== undefined && name === WORK_COMPLETES) return judgesHttp && http.hasWorker === true
-    if (http !== undefined && name === READ_RECOVERS) return run.applicationState.reads.unrecovered !== undefined
+    if (http !== undefined && name === READ_RECOVERS) return run.application.state.reads.unrecovered !== undefined
     const store = checkCatalog.get(name)?.of
     return store === undefined || usedStores.has(store)
   })
@@ -82,7 +83,7 @@ export function outOfScopeOf(run: Run): readonly string[] {
   if (hasNoAcknowledgedRequest(run)) return ['the history: no request was acknowledged, so there is nothing to check']
   return [
     ...describeOutOfScope(mode, history.events()),
-    ...(run.recovery.isUnhealthy ? ['any data that the cluster no longer serves: it did not recover'] : []),
+    ...(run.record.recovery.isUnhealthy ? ['any data that the cluster no longer serves: it did not recover'] : []),
     ...(mode.data?.http?.read?.hasId === true
       ? ['writes that were applied twice: the read request fetches only one id, so it cannot find duplicates']
       : []),
@@ -90,19 +91,19 @@ export function outOfScopeOf(run: Run): readonly string[] {
 }
 
 /** Runs the named check. Rejects with UsageError if it does not exist. */
-export async function runCheck(run: Run, name: string): Promise<Verdict> {
+export async function runCheck(run: Run, name: string, policy: CheckPolicy): Promise<Verdict> {
   if (name === availableChecker.name) await awaitOpenOperations(run)
-  const checked = await judge(run, name)
+  const checked = await judge(run, name, policy)
   const judged = withCaveat(weigh(run, name, checked.verdict), (await run.driver.verdictCaveat?.()) ?? null)
   const verdict = judged.verdict === 'invalid' ? await explainViolation(run, name, { ...checked, verdict: judged }) : judged
-  run.checked.set(name, { ...checked, verdict })
+  run.record.checked.set(name, { ...checked, verdict })
   run.events.emit('check', undefined, { name, verdict })
   return verdict
 }
 
 /** Compares the evidence of a pass with the last change. A repair takes nothing from what the operations before it have shown. */
 function weigh(run: Run, name: string, verdict: Verdict): Verdict {
-  const { changes } = run
+  const { changes } = run.record
   if (verdict.verdict !== 'valid') return verdict
   if (name === availableChecker.name && hasUndecidedRequest(run)) return withLeftOut(verdict, [UNSENT])
   const change = name === INVARIANTS_CHECK ? changes.last : changes.lastDisturbance
@@ -136,7 +137,7 @@ async function awaitOpenOperations({ clock, history, ending }: Run): Promise<voi
 }
 
 export async function explainViolation(
-  { options, timeline, history, sceneTracker }: Run,
+  { options, record: { timeline }, history, sceneTracker }: Run,
   name: string,
   { verdict, atNs }: TimedVerdict,
 ): Promise<Verdict> {
@@ -149,8 +150,8 @@ export async function explainViolation(
 }
 
 /** Like `runCheck`, but the verdict does not become a result of the run. */
-export async function judgeUnrecorded(run: Run, name: string): Promise<Verdict> {
-  return (await judge(run, name)).verdict
+export async function judgeUnrecorded(run: Run, name: string, policy: CheckPolicy): Promise<Verdict> {
+  return (await judge(run, name, policy)).verdict
 }
 
 /**
@@ -165,7 +166,7 @@ export async function judgeWithoutReads(run: Run, name: string): Promise<Verdict
   return (await judgeHistory(run, checker)).verdict
 }
 
-async function judge(run: Run, name: string): Promise<TimedVerdict> {
+async function judge(run: Run, name: string, policy: CheckPolicy): Promise<TimedVerdict> {
   const http = [NOTHING_LOST, NO_DUPLICATES, WORK_COMPLETES, READ_RECOVERS].includes(name) ? run.mode.data?.http : undefined
   const why = http === undefined ? (run.mode.data?.whyUncheckable?.(name) ?? null) : null
   if (why !== null) return { atNs: run.clock.nowNs(), verdict: nothingJudged(why) }
@@ -173,23 +174,23 @@ async function judge(run: Run, name: string): Promise<TimedVerdict> {
   if (own?.reads === 'states') return { atNs: run.clock.nowNs(), verdict: await runModeCheck(run, own) }
   if (name === INVARIANTS_CHECK && run.mode.observers?.createInvariantWatch !== undefined) return judgeInvariants(run)
   const { atNs, verdict } = await (http !== undefined
-    ? judgeWithHttp(run, http, name)
+    ? judgeWithHttp(run, http, name, policy)
     : own === undefined
-      ? judgeRecorded(run, name)
-      : judgeByOwnRules(run, own))
+      ? judgeRecorded(run, name, policy)
+      : judgeByOwnRules(run, own, policy))
   return { atNs, verdict: withLeftOut(verdict, run.history.recorder.full ? [TRUNCATED] : []) }
 }
 
 const TRUNCATED = 'the history reached its size limit, so later operations were not recorded'
 
 /** `nothing-lost` covers both the writes over HTTP and those that went straight to the servers. */
-async function judgeWithHttp(run: Run, http: HttpWorkload, name: string): Promise<TimedVerdict> {
+async function judgeWithHttp(run: Run, http: HttpWorkload, name: string, policy: CheckPolicy): Promise<TimedVerdict> {
   const history = run.history.settle()
   const isKeyWrite = (at: number): boolean => history.isDataAt(at) && storeOf(history.fAt(at)) === 'keys'
   const hasKeyWrites = history.count('ok', isKeyWrite) > 0 || [...storesUsedByTransactions(history)].includes('keys')
-  const direct = name === NOTHING_LOST && hasKeyWrites ? await judgeRecorded(run, name) : null
+  const direct = name === NOTHING_LOST && hasKeyWrites ? await judgeRecorded(run, name, policy) : null
   if (direct !== null && (direct.verdict.verdict === 'invalid' || !hasHttpWrites(history))) return direct
-  const listed = await (await import('../application/listed-write-checks.ts')).judgeListedWrites(run, http, name)
+  const listed = await (await import('../application/listed-write-checks.ts')).judgeListedWrites(run, http, name, policy)
   if (direct === null || listed.verdict.verdict !== 'valid') return listed
   const [a, b] = [listed.verdict, direct.verdict]
   const counts = { operations: a.operations + b.operations, open: a.open + b.open, evidence: joinEvidence([a.evidence, b.evidence]) }
@@ -197,21 +198,23 @@ async function judgeWithHttp(run: Run, http: HttpWorkload, name: string): Promis
   return { ...direct, verdict: { ...b, why: `${a.why}; ${b.why}`, ...(notRuledOut !== undefined && { notRuledOut }), ...counts } }
 }
 
-async function judgeByOwnRules(run: Run, check: ModeCheck): Promise<TimedVerdict> {
+async function judgeByOwnRules(run: Run, check: ModeCheck, policy: CheckPolicy): Promise<TimedVerdict> {
   if (check.reads !== 'history') return { verdict: await runModeCheck(run, check), atNs: run.clock.nowNs() }
-  return judgeAfterFinalReads(run, { wantsReads: 'unread-keys' }, async () => ({
+  return judgeAfterFinalReads(run, { wantsReads: 'unread-keys', policy }, async () => ({
     atNs: run.clock.nowNs(),
     verdict: hasAcknowledgedOperation(run.history.settle()) ? await runModeCheck(run, check) : emptyHistoryVerdict(check.name),
   }))
 }
 
-async function judgeRecorded(run: Run, name: string): Promise<TimedVerdict> {
+async function judgeRecorded(run: Run, name: string, policy: CheckPolicy): Promise<TimedVerdict> {
   const unaccounted = name === SCOPE_CHECK ? judgeScope(run.mode, run.history.settle()) : null
   if (unaccounted !== null) return { atNs: run.clock.nowNs(), verdict: unaccounted }
   if (run.mode.checks.includes(WORKLOAD_CHECK) && (name === WORKLOAD_CHECK || checkCatalog.get(name)?.of !== undefined))
     return (await import('../checks/maelstrom/live-check.ts')).checkWorkload(run, name)
   const checker = findChecker(run, name)
-  return judgeWithFinalDrain(run, checker, () => judgeAfterFinalReads(run, checker, () => judgeHistory(run, checker)))
+  return judgeWithFinalDrain(run, checker, policy, () =>
+    judgeAfterFinalReads(run, { ...checker, policy }, () => judgeHistory(run, checker)),
+  )
 }
 
 async function judgeInvariants(run: Run): Promise<TimedVerdict> {
@@ -234,11 +237,11 @@ async function judgeInvariants(run: Run): Promise<TimedVerdict> {
 }
 
 /** A setting that `set` has changed is not blamed, since the rule does not know which value was in force. */
-function blamedSettingOf({ details }: InvariantRow, { options, changed }: Run): Pick<Verdict, 'responsible'> {
+function blamedSettingOf({ details }: InvariantRow, { options, record }: Run): Pick<Verdict, 'responsible'> {
   if (details?.blamed === undefined) return {}
   const { setting, effect } = details.blamed
   const initial = options.settings[setting]
-  const hasChanged = changed.some(({ name, value }) => name === setting && value !== initial)
+  const hasChanged = record.settingChanges.some(({ name, value }) => name === setting && value !== initial)
   return hasChanged ? {} : { responsible: { name: `${setting}: ${initial}`, effect } }
 }
 
@@ -252,7 +255,7 @@ async function judgeHistory(run: Run, checker: CheckSpec): Promise<TimedVerdict>
   const judged = acknowledged
     ? withUnknownInitialValues(
         await checkInThread({ path: run.history.path, checker: name, limits: CHECK_LIMITS, ...scene }),
-        run.knownInitialKeys,
+        run.record.knownInitialKeys,
       )
     : emptyHistoryVerdict(name)
   if (checker.wantsReads === undefined || checker.of === TRANSACTIONS) return { atNs, verdict: judged }

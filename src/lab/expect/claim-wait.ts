@@ -43,7 +43,7 @@ export async function executeExpect(scope: CommandScope, expectation: Expectatio
   const { run, signal } = scope
   const { claim } = expectation
   // A fault that runs with `&` is the change that the claim is about.
-  while (run.changes.underWay.some(({ kind }) => kind === 'fault') && !signal.aborted) await abortableDelay(POLL_MS, signal)
+  while (run.record.changes.underWay.some(({ kind }) => kind === 'fault') && !signal.aborted) await abortableDelay(POLL_MS, signal)
   if (claim.kind === 'statement' && claim.statement.kind === 'recovered') return expectRecovered(scope, expectation)
   const plain = await createEvaluator(scope, expectation)
   const startNs = run.clock.nowNs()
@@ -91,7 +91,7 @@ async function watchCheck(poll: Poll, check: string, forMs: number): Promise<Com
   const { run, signal } = scope
   while (elapsedMs() < forMs && !signal.aborted) {
     await abortableDelay(Math.min(forMs - elapsedMs(), Math.max(FIRST_LOOK_MS, LOOK_SHARE * elapsedMs())), signal)
-    const look = check === INVARIANTS_CHECK ? await judgeUnrecorded(run, check) : await judgeWithoutReads(run, check)
+    const look = check === INVARIANTS_CHECK ? await judgeUnrecorded(run, check, 'history-only') : await judgeWithoutReads(run, check)
     const evaluation = look?.verdict === 'invalid' ? await evaluate() : null
     if (evaluation?.violated !== undefined) return outcomeOf(expectation, evaluation, elapsedMs())
   }
@@ -151,11 +151,11 @@ async function pollUntil(poll: Poll, first: ClaimEvaluation, goal: 'decided' | '
 async function evaluateOnceNoticed({ scope, evaluate, pollMs, withinMs, elapsedMs }: Poll): Promise<ClaimEvaluation> {
   const { run, signal } = scope
   let evaluation = await evaluate()
-  const { last } = run.changes
+  const { last } = run.record.changes
   const startNs = run.clock.nowNs()
   while (evaluation.isFailureUnnoticed && elapsedMs() < withinMs && run.clock.speed >= 1 && mayAddWait(run) && !signal.aborted) {
     await abortableDelay(Math.min(pollMs, Math.max(1, withinMs - elapsedMs())), signal)
-    if (last !== null && run.changes.after(last).length > 0) break
+    if (last !== null && run.record.changes.after(last).length > 0) break
     evaluation = await evaluate()
   }
   if (evaluation.holds) noteAddedWait(scope, startNs)
@@ -164,7 +164,7 @@ async function evaluateOnceNoticed({ scope, evaluate, pollMs, withinMs, elapsedM
 
 /** Returns a function to call if the claim holds at once. It warns if the claim is no effect of a change, while one is still to come. */
 function prematureWarning({ scope, expectation, evaluate }: Poll, scheduled: Change | null): () => Promise<void> {
-  const { last } = scope.run.changes
+  const { last } = scope.run.record.changes
   if (scheduled === null) return async () => {}
   const held = heldBefore(scope, expectation, last !== null && last.atNs > scheduled.atNs ? last : scheduled)
   return async () => {

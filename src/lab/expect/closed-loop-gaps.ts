@@ -19,7 +19,10 @@ const MIN_OUTAGE_MEDIANS = 10
 /** The requests of an outage are due at this many evenly spaced times. */
 const STEPS = 100
 
-export function heldBackSince({ history, load, requests }: Pick<Run, 'history' | 'load' | 'requests'>, sinceNs: number): Sample[] {
+export function heldBackSince(
+  { history, load, record: { requests } }: Pick<Run, 'history' | 'load' | 'record'>,
+  sinceNs: number,
+): Sample[] {
   const events = history.writtenEvents()
   const lastNs = events.length === 0 ? 0 : events.timeAt(events.length - 1)
   // A history that reached its size limit lacks the later answers.

@@ -36,7 +36,7 @@ export class EffectWatch {
 
   /** Returns null if no change can still refute the claim. */
   static of(scope: CommandScope, expectation: Expectation): EffectWatch | null {
-    const { last } = scope.run.changes
+    const { last } = scope.run.record.changes
     if (last === null || !isRefutable(scope, expectation) || followsOnlyLoadStop(scope, expectation)) return null
     const watch = new EffectWatch(scope, expectation, last)
     return watch.#startNs < watch.endNs || watch.isOpen ? watch : null
@@ -90,7 +90,7 @@ export class EffectWatch {
 
   /** Whether a later change has begun, which the claim is not about. */
   get isOvertaken(): boolean {
-    return this.#scope.run.changes.after(this.change).some(({ kind }) => !this.#outlasts(kind))
+    return this.#scope.run.record.changes.after(this.change).some(({ kind }) => !this.#outlasts(kind))
   }
 
   /** A repair does not take back what a fault has done to the service, but it ends a state such as `degraded`. A load elects no leader. */
@@ -151,7 +151,7 @@ export class EffectWatch {
  * the time until then. So such a change counts only for a claim that follows its command at once, and has no earlier change to watch.
  */
 export function changeAheadOf(scope: CommandScope, expectation: Expectation, watch: EffectWatch | null): Change | null {
-  const { scheduled } = scope.run.changes
+  const { scheduled } = scope.run.record.changes
   const { claim, time } = expectation
   // The prediction follows a change at once, so only one that is still to come can refute it.
   const isPrediction = claim.kind === 'comparison' && claim.fact.kind === 'predicted' && !hasFor(time)
@@ -162,7 +162,7 @@ export function changeAheadOf(scope: CommandScope, expectation: Expectation, wat
 /** The end of a load cannot make a healthy cluster worse. But it must not end the watch of the change before it. */
 function followsOnlyLoadStop({ run }: CommandScope, expectation: Expectation): boolean {
   const { claim } = expectation
-  const { last, lastOfCluster } = run.changes
+  const { last, lastOfCluster } = run.record.changes
   if (last?.kind !== 'load' || run.load.running) return false
   if (claim.kind !== 'statement' || claim.statement.kind !== 'health' || !holdsIn(expectation, 'healthy')) return false
   return lastOfCluster === null || lastOfCluster.atNs + effectTimeMs(run) * 1e6 <= last.atNs

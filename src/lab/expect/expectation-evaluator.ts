@@ -9,6 +9,7 @@ import { isLeaderSubject } from '../../protocol/leader-labels.ts'
 import { INVARIANTS_CHECK } from '../../protocol/mode-checks.ts'
 import { findModeCheck, judgeLiveCheck } from '../checks/mode-checks.ts'
 import type { CommandScope } from '../context/command-context.ts'
+import { policyOfScope } from '../context/command-context.ts'
 import { type FactObservation, findSubject } from '../context/subject-reader.ts'
 import { Refusal } from '../run/command-outcome.ts'
 import { readAnomalies } from './anomaly-subject.ts'
@@ -97,9 +98,9 @@ function comparisonRulesOf({ run }: CommandScope, { fact, operand }: Comparison)
 }
 
 /** A history may have several anomalies, so `= NAME` holds if NAME is one of them, and `!= NAME` if it is not. */
-function anomalyEvaluator({ run }: CommandScope, { op, operand }: Comparison, not: boolean): ClaimEvaluator {
+function anomalyEvaluator(scope: CommandScope, { op, operand }: Comparison, not: boolean): ClaimEvaluator {
   return async () => {
-    const { names, why, isKnown } = await readAnomalies(run)
+    const { names, why, isKnown } = await readAnomalies(scope.run, policyOfScope(scope))
     if (!isKnown) return { holds: false, undecided: true, actual: `cannot tell whether the transactions have an anomaly: ${why}` }
     const isEqual = operand.kind === 'text' ? namesOneOf(operand.text, names) : names.length === 0
     const holds = isEqual === ((op === '=') !== not)
@@ -133,7 +134,7 @@ function statementEvaluator(scope: CommandScope, wanted: Statement, expectation:
       }
     case 'verdict':
       return async () => {
-        const verdict = await runCheck(run, wanted.checker)
+        const verdict = await runCheck(run, wanted.checker, policyOfScope(scope))
         if (!expectation.not) warnIfVerdictStale(scope, wanted.checker, verdict)
         return {
           holds: verdict.verdict === 'valid',

@@ -5,7 +5,7 @@ import { isUserClient } from '../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import type { ClusterInspector, HealthState } from '../../protocol/mode.ts'
 import { observeApplication } from '../application/application-facts.ts'
-import { type CommandScope, resolveNodes } from '../context/command-context.ts'
+import { type CommandScope, policyOfScope, resolveNodes } from '../context/command-context.ts'
 import { type FactObservation, findSubject, readSubject } from '../context/subject-reader.ts'
 import { Refusal } from '../run/command-outcome.ts'
 import { countOperations } from '../run/history-queries.ts'
@@ -51,7 +51,7 @@ async function observe(
     case 'ribbon':
       return { of: 'ribbon', value: healthStatesSinceMark(scope).join(' ') }
     case 'anomaly': {
-      const { names, why, isKnown } = await readAnomalies(run)
+      const { names, why, isKnown } = await readAnomalies(run, policyOfScope(scope))
       return { of: 'anomaly', value: names.length === 0 ? null : names.join(' '), ...(!isKnown && { silent: why }) }
     }
     case 'acked':

@@ -38,7 +38,7 @@ export function heldBefore(
         // A node that returns has the copies that it had before, unless it has lost its disk.
         return isDataUnchanged && !run.cluster.ids.some((id) => run.cluster.lostDisk(id)) ? true : null
       case 'predicted':
-        return run.changes.last === null || run.changes.last.atNs < before.atNs
+        return run.record.changes.last === null || run.record.changes.last.atNs < before.atNs
       case 'ribbon':
         return (run.health.timeline.since(session.markNs, run.clock.nowNs()).at(-1)?.fromNs ?? 0) <= Math.max(before.atNs, session.markNs)
       default: {

@@ -55,7 +55,7 @@ export async function expectRecovered(scope: CommandScope, expectation: Expectat
       if (exited.length === 0 && watch.doubt !== null) return unknown('expected', `${text}, but ${watch.doubt}`)
       const { reason, request } = (isUninterrupted ? watch.explainFailure() : null) ?? watch.explain(servers, knownNs)
       const why = [...exited.map(({ id }) => `${id} has exited`), reason].join('; ')
-      run.applicationState.areWritesUnserved = true
+      run.application.state.areWritesUnserved = true
       if (not) return { ...ok(), note: `as expected: ${why}` }
       return { ...fail('expected', `${text}, but ${why}`), ...(request !== undefined && { facts: request }) }
     }
@@ -65,10 +65,10 @@ export async function expectRecovered(scope: CommandScope, expectation: Expectat
       hasWaitedForEffect = true
       watch.noteOverdueRequests(knownNs)
     } else if (isSteady) {
-      run.applicationState.areWritesUnserved = false
+      run.application.state.areWritesUnserved = false
       const after = `after ${((recoveredNs - startNs) / 1e9).toFixed(1)}s`
       if (not) return fail('expected', `${text}, but it recovered ${after}`)
-      if (scheduled !== null && run.changes.scheduled.includes(scheduled)) warnOfScheduledChange(scope, expectation, scheduled)
+      if (scheduled !== null && run.record.changes.scheduled.includes(scheduled)) warnOfScheduledChange(scope, expectation, scheduled)
       const outcome = { ...ok(), note: `recovered ${after}` }
       return hasWaitedForEffect && effect !== null ? effect.explain(outcome) : outcome
     }
@@ -83,7 +83,7 @@ export async function expectRecovered(scope: CommandScope, expectation: Expectat
 }
 
 function awaitsDeployedCopy(run: Run): boolean {
-  return run.processViews().some(({ id, state }) => state !== 'live' && run.supervisor.isDeploying(id))
+  return run.processViews().some(({ id, state }) => state !== 'live' && run.application.supervisor.isDeploying(id))
 }
 
 /** Returns the copies of the application that must answer: all but those that the user has taken out. One that crashed or is being deployed counts. */
@@ -91,6 +91,6 @@ function serversInService(run: Run): readonly EndpointId[] {
   const workload = run.mode.data?.http
   if (workload?.isApplication !== true) return []
   return httpServersOf(run, workload).flatMap(({ id, state }) =>
-    state === 'live' || hasCrashed(run, id) || run.supervisor.isDeploying(id) ? [id] : [],
+    state === 'live' || hasCrashed(run, id) || run.application.supervisor.isDeploying(id) ? [id] : [],
   )
 }

@@ -90,7 +90,7 @@ export async function excuseOfClaim(scope: CommandScope, expectation: Expectatio
     hasLostTime: extraMs >= SIGNIFICANT_STALL_MS,
     hadFailover,
     isStarved,
-    wasOutagePredicted: run.stalls.wasOutagePredictedSince(fromNs),
+    wasOutagePredicted: run.record.stalls.wasOutagePredictedSince(fromNs),
   })
   const againNs = run.clock.nowNs()
   const isAccounted = (): boolean => {
@@ -177,7 +177,7 @@ async function holdsWithin(scope: CommandScope, expectation: Expectation, ms: nu
 async function mayBeIntact(scope: CommandScope, fromNs: number, targets: readonly EndpointId[] | null): Promise<boolean> {
   const { run, signal } = scope
   const { health, clock } = run
-  if (run.stalls.wasOutagePredictedSince(fromNs) || targets?.length === 0) return false
+  if (run.record.stalls.wasOutagePredictedSince(fromNs) || targets?.length === 0) return false
   const againNs = clock.nowNs()
   // Until then, the health may rest on probes from before the stall.
   await clock.delay(health.detectionMs, signal)

@@ -59,5 +59,5 @@ export function holdsWithLostRequests({ run, session }: CommandScope, expectatio
 export function explainsElection({ run, session }: CommandScope, lost: LostTime, fromNs: number): boolean {
   const { lastElectionNs } = session
   const followsStall = lost.failovers.some((span) => span.fromNs <= lastElectionNs && lastElectionNs <= span.toNs)
-  return followsStall && !run.stalls.wasLeaderDeposedSince(fromNs - effectTimeMs(run) * 1e6)
+  return followsStall && !run.record.stalls.wasLeaderDeposedSince(fromNs - effectTimeMs(run) * 1e6)
 }

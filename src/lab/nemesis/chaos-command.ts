@@ -9,8 +9,8 @@ import { scheduleChange } from '../context/changes.ts'
 import { clusterSize } from '../context/cluster-roles.ts'
 import { type CommandScope, endingHint } from '../context/command-context.ts'
 import { type CommandOutcome, fail, ok, Refusal, refused } from '../run/command-outcome.ts'
+import type { ActiveChaos } from '../run/injected-faults.ts'
 import type { Run } from '../run/run.ts'
-import type { ActiveChaos } from '../run/run-interface.ts'
 import { systemLimitsOf } from './auto/system-limits.ts'
 import { type ChaosOptions, isFaultPossible } from './chaos-planner.ts'
 import { type ChaosLineExecutor, type ChaosLoop, ChaosRunner } from './chaos-runner.ts'
@@ -24,25 +24,24 @@ export async function executeChaos(
   const { run } = scope
   const { change } = command
   if (change.kind === 'stop') {
-    if (run.chaos === null) throw new Refusal('chaos is not running')
-    const chaos = run.chaos
-    run.chaos = null
-    await chaos.stop()
+    const { chaos } = run.injected
+    if (chaos === null) throw new Refusal('chaos is not running')
+    await run.injected.stopChaos()
     return chaosStopOutcome(chaos)
   }
   const loop = change.faults === 'auto' ? await autoFaultLoop(scope, change) : listedFaultLoop(run, change)
-  if (run.chaos !== null) throw new Refusal('chaos is already running. To end it, type "chaos stop"')
+  if (run.injected.chaos !== null) throw new Refusal('chaos is already running. To end it, type "chaos stop"')
   const progress = scope.session.background.begin({ kind: 'chaos', text: command.text, line: scope.line })
   const unschedule = scheduleChange(scope, 'fault', command.text)
-  const runner = new ChaosRunner(run, loop, async (line) => {
+  const executeAndNote: ChaosLineExecutor = async (line) => {
     const answer = await executeLine(line)
     if (answer.ok) unschedule()
     progress.ended(answer.ok ? ok() : refused(`${line}: ${answer.text}`))
     return answer
-  })
+  }
+  const runner = run.injected.startChaos((number) => new ChaosRunner(run, number, loop, executeAndNote))
   runner.stopping.addEventListener('abort', unschedule)
-  run.chaos = runner
-  scope.timeLimit?.begun.push({ isRunning: () => run.chaos === runner, stop: stopCommand('chaos') })
+  scope.timeLimit?.begun.push({ isRunning: () => run.injected.chaos === runner, stop: stopCommand('chaos') })
   if (change.faults === 'auto') return autoStartOutcome(scope)
   return ok(`a fault every ${change.everyMs / 1000} s, each for ${change.holdMs / 1000} s; ${endingHint(scope, 'chaos stop')}`)
 }
@@ -52,9 +51,9 @@ export function stopCommand(name: 'chaos' | 'load'): ParsedCommand {
 }
 
 function autoStartOutcome(scope: CommandScope): CommandOutcome {
-  const { mode, settings, cluster, options, changed } = scope.run
+  const { mode, settings, cluster, options, record } = scope.run
   const started = ok(`aimed faults, with calm periods between them; ${endingHint(scope, 'chaos stop')}`)
-  const given = [...options.given, ...changed].map(({ name }) => name)
+  const given = [...options.given, ...record.settingChanges].map(({ name }) => name)
   const needed = Object.entries(mode.chaos?.(settings, cluster.ids.length).neededSettings ?? {})
   const missing = needed.flatMap(([name, value]) => (given.includes(name) ? [] : `${name}=${value}`))
   return missing.length === 0

@@ -4,8 +4,8 @@ import type { LineOutcome } from '../../language/answer-types.ts'
 import { type CommandParts, endpointsOf, printCommand, withNames } from '../../language/command-parts.ts'
 import type { EndpointId } from '../../protocol/machine.ts'
 import { resumesProcesses } from '../run/fault-pairing.ts'
+import type { ActiveChaos } from '../run/injected-faults.ts'
 import type { Run } from '../run/run.ts'
-import type { ActiveChaos } from '../run/run-interface.ts'
 
 /** Executes one command line on behalf of chaos. Resolves when the command ends; never rejects. */
 export type ChaosLineExecutor = (line: string) => Promise<LineOutcome>
@@ -25,10 +25,11 @@ export class ChaosRunner implements ActiveChaos {
   #injected = 0
   #cancelled = false
 
-  constructor(run: Run, loop: ChaosLoop, executeLine: ChaosLineExecutor) {
+  /** `number` counts the run's starts of chaos. */
+  constructor(run: Run, number: number, loop: ChaosLoop, executeLine: ChaosLineExecutor) {
     this.run = run
     this.#executeLine = executeLine
-    this.#loop = loop(this, `${run.options.seed}/chaos/${++run.chaosStarts}`)
+    this.#loop = loop(this, `${run.options.seed}/chaos/${number}`)
     // `stop` reports an error of the loop.
     this.#loop.catch(() => {})
   }
@@ -97,7 +98,7 @@ export class ChaosRunner implements ActiveChaos {
     // If chaos paused a process and another command has just killed it, there is nothing to report.
     const downStates = undo.name === 'wake' ? ['asleep'] : ['asleep', 'dead', 'restarting']
     // A server may refuse to start on damaged files.
-    const mustRun = stopped.filter((id) => this.run.mode.driver === undefined || !this.run.damaged.has(id))
+    const mustRun = stopped.filter((id) => this.run.mode.driver === undefined || !this.run.injected.damaged.has(id))
     const isStillDown = this.run.processViews().some(({ id, state }) => mustRun.includes(id) && downStates.includes(state))
     if (!answer.ok && isStillDown) this.#stuck.push(`${line}: ${answer.text}`)
   }

@@ -52,7 +52,7 @@ async function startLoad(scope: CommandScope, change: Change<'start'>, text: str
     if (failure !== null) return failure
   }
   const workload = run.mode.data?.http
-  if (workload?.isApplication === true && run.lastFault === null)
+  if (workload?.isApplication === true && run.injected.lastFault === null)
     await (await import('../application/read-probe.ts')).probeBeforeFaults(run, workload)
   const placed = planLoadClients(run, change, rate)
   await run.startLoad({

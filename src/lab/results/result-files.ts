@@ -18,7 +18,7 @@ import { sessionChecks } from '../run/checking/unchecked-operations.ts'
 import { labComputer } from '../run/host/lab-computer.ts'
 import { stallOf } from '../run/host/stall-log.ts'
 import { resumeCommandLine } from '../run/resume/resume-command-line.ts'
-import type { Run } from '../run/run.ts'
+import type { CloseOptions, Run } from '../run/run.ts'
 import { healthTimelineOf, operationCountsOf } from './run-totals.ts'
 import { serverResultOf } from './server-result.ts'
 
@@ -39,20 +39,20 @@ export interface SessionRecord extends Required<Pick<SuiteResult, 'warnings' | '
   readonly alwaysResults: readonly AlwaysResult[]
 }
 
-/** Writes the run's result, including its `always` rules, and closes the run even if writing fails. */
-export async function endSession(run: Run, record: SessionRecord): Promise<void> {
+/** Writes the run's result, unless `record` is null, and closes the run even if writing fails. */
+export async function endSession(run: Run, record: SessionRecord | null, options?: CloseOptions): Promise<void> {
   try {
     await run.endSlowMotion()
     // A held commit is stored on disk, and would keep its locks in a resumed run.
     await endOpenTransactions(run, END_TRANSACTIONS_MS)
-    if (!run.judged) writeSessionResult(run, record)
+    if (record !== null) writeSessionResult(run, record)
   } finally {
-    await run.close()
+    await run.close(options)
   }
 }
 
 export function checksOfSession(run: Run, { alwaysResults }: SessionRecord): readonly CheckResult[] {
-  return [...sessionChecks(run.checked, run.history.events(), run.mode), ...alwaysResults.map(alwaysResultToCheck)]
+  return [...sessionChecks(run.record.checked, run.history.events(), run.mode), ...alwaysResults.map(alwaysResultToCheck)]
 }
 
 /**

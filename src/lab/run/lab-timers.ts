@@ -11,9 +11,8 @@ export interface LabTimer {
 
 interface TimedRun {
   readonly clock: { nowNs(): number }
-  readonly changes: { readonly last: { readonly atNs: number } | null }
-  readonly timedFaults: ReadonlySet<TimedFault>
-  readonly timers: ReadonlyMap<unknown, LabTimer>
+  readonly record: { readonly changes: { readonly last: { readonly atNs: number } | null } }
+  readonly injected: { readonly timedFaults: ReadonlySet<TimedFault>; readonly timers: ReadonlyMap<unknown, LabTimer> }
 }
 
 export interface WaitLimit {
@@ -25,7 +24,8 @@ export interface WaitLimit {
  * Returns the moment halfway from the last change to the end of the next timer; null if none runs. All claims after one change get the same
  * limit, so the second half is left to the lab's other commands.
  */
-export function addedWaitLimitOf({ clock, changes, timedFaults, timers }: TimedRun): WaitLimit | null {
+export function addedWaitLimitOf({ clock, record: { changes }, injected }: TimedRun): WaitLimit | null {
+  const { timedFaults, timers } = injected
   const faults = [...timedFaults].filter(({ fault }) => fault.isActive())
   const others = [...timers.values()].filter(({ isRunning }) => isRunning?.() !== false)
   const [next] = [...faults, ...others].filter(({ endNs }) => endNs > clock.nowNs()).sort((a, b) => a.endNs - b.endNs)

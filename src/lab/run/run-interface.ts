@@ -12,14 +12,13 @@ import type { Credentials } from '../../secrets/credentials.ts'
 import type { KeyedMutex } from '../../util/io/mutexes.ts'
 import type { RunClock } from '../../util/io/run-clock.ts'
 import type { Client } from '../../workload/types.ts'
-import type { TimedVerdict } from './checking/unchecked-operations.ts'
 import type { LoadRunner } from './clients/load-runner.ts'
+import type { InjectedFaults } from './injected-faults.ts'
+import type { LabRecord } from './lab-record.ts'
 import type { EventStream } from './recording/event-stream.ts'
 import type { HistoryLog } from './recording/history-log.ts'
 import type { RunFolder } from './recording/run-folder.ts'
-import type { RunTimeline } from './recording/run-timeline.ts'
 import type { RunOptions } from './run-options.ts'
-import type { TimedFault, UndoStack } from './undo-stack.ts'
 
 /** The part of the class `Run` that its components use. The members are documented in run.ts. */
 export interface RunPort {
@@ -31,11 +30,9 @@ export interface RunPort {
   readonly credentials: Credentials
   readonly events: EventStream
   readonly history: HistoryLog
-  readonly timeline: RunTimeline
-  readonly checked: ReadonlyMap<string, TimedVerdict>
+  readonly record: LabRecord
   readonly plan: NetworkPlan
-  readonly undoStack: UndoStack
-  readonly timedFaults: ReadonlySet<TimedFault>
+  readonly injected: InjectedFaults
   readonly network: Network
   readonly driver: Driver
   readonly cluster: Cluster
@@ -43,10 +40,8 @@ export interface RunPort {
   readonly load: LoadRunner
   readonly turns: KeyedMutex
   readonly ending: AbortSignal
-  readonly damaged: Map<EndpointId, string>
   readonly observer: RunObserver | undefined
   readonly clientIds: readonly EndpointId[]
-  last: readonly EndpointId[]
   views(): readonly NodeView[]
   processViews(): readonly NodeView[]
   lostForGood(id: EndpointId): boolean
@@ -56,13 +51,4 @@ export interface RunPort {
   inspect(id: EndpointId, query: ProcessQuery): Promise<unknown>
   client(id: EndpointId): Promise<Client>
   applyNetwork(fault: Fault): Promise<void>
-}
-
-export interface ActiveChaos {
-  readonly injected: number
-  readonly stuck: readonly string[]
-  /** The other undo commands that did not succeed, such as a `leave` that timed out. The cluster may serve all the same. */
-  readonly unconfirmed: readonly string[]
-  stop(): Promise<void>
-  cancel(): void
 }

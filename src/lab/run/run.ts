@@ -15,7 +15,6 @@ import { credentialsOfRun } from '../../drivers/run-credentials.ts'
 import type { Fault, OperationRequest } from '../../history/event-types.ts'
 import { HISTORY_TAIL_FILE } from '../../history/history-tail.ts'
 import { OperationTexts } from '../../history/operation-texts.ts'
-import type { SettingChange } from '../../language/command-ast.ts'
 import { membershipCommands } from '../../language/commands/membership-syntax.ts'
 import { NetworkPlan } from '../../network/fault-plan.ts'
 import type { Network } from '../../network/types.ts'
@@ -38,30 +37,22 @@ import { pauseWhileSuspended } from '../../util/io/process-suspension.ts'
 import { RunClock } from '../../util/io/run-clock.ts'
 import { timeUserCallbacks } from '../../util/user-callbacks.ts'
 import type { Client, LoadPlan, TimedResult } from '../../workload/types.ts'
-import { ActionLog } from './action-log.ts'
 import { describeActiveFaults } from './active-faults.ts'
 import { AppSupervisor } from './application/app-supervisor.ts'
 import { ApplicationLinks } from './application/application-links.ts'
 import { ApplicationState } from './application/application-state.ts'
-import { ChangeLog } from './change-log.ts'
-import { ChaosOverrides } from './chaos-overrides.ts'
-import type { TimedVerdict } from './checking/unchecked-operations.ts'
 import type { LoadRunner } from './clients/load-runner.ts'
 import { isPlainRequest } from './clients/operation-reports.ts'
-import { RequestLog } from './clients/request-log.ts'
-import { FaultPairing } from './fault-pairing.ts'
-import { FaultPeriods } from './fault-periods.ts'
 import { FaultWatch } from './fault-watch.ts'
 import { labComputer } from './host/lab-computer.ts'
 import { type ThreadStall, watchStalls } from './host/stall-detector.ts'
 import { ElectionExplainer } from './host/stall-election-explainer.ts'
-import { StallLog } from './host/stall-log.ts'
 import { StallReporter } from './host/stall-reporter.ts'
 import { TimeDilation } from './host/time-dilation.ts'
-import type { LabTimer } from './lab-timers.ts'
+import { InjectedFaults } from './injected-faults.ts'
+import { LabRecord } from './lab-record.ts'
 import { LeaveTracker } from './membership/leave-tracker.ts'
 import { MembershipClient } from './membership/membership-client.ts'
-import { PeriodLog } from './period-log.ts'
 import { emitClusterEvent, emitHealthEvent, emitSample, startedFields } from './recording/event-emitters.ts'
 import { EventStream } from './recording/event-stream.ts'
 import { HistoryLog } from './recording/history-log.ts'
@@ -69,19 +60,14 @@ import { HistoryTailLog } from './recording/history-tail-log.ts'
 import { recordLogSizes } from './recording/log-sizes.ts'
 import { saveMaskedSettings, showsViolation } from './recording/masked-settings.ts'
 import { type RunFolder, releaseRunFolder, removeRunFolder, runFolderAt } from './recording/run-folder.ts'
-import { RunTimeline } from './recording/run-timeline.ts'
 import { SceneTracker } from './recording/view-model-tracker.ts'
-import { RecoveryRecord } from './recovery-record.ts'
 import { DataCopy, earlierHistoryPath } from './resume/data-copy.ts'
 import { reportInitialLogs } from './resume/initial-logs.ts'
 import { resumeRun } from './resume/resume-run.ts'
 import { isExcludedByDiskLoss, openRunComponents, type RunComponents, type RunContext } from './run-components.ts'
-import type { ActiveChaos, RunPort } from './run-interface.ts'
+import type { RunPort } from './run-interface.ts'
 import { FIRST_CLIENT, type RunOptions } from './run-options.ts'
 import { lengthenedTimeoutsNote } from './run-zones.ts'
-import { SplitWrites } from './split-writes.ts'
-import { StepOrigin } from './step-origin.ts'
-import { type TimedFault, UndoStack } from './undo-stack.ts'
 
 /** If the lab stalls for this long, it is competing for CPU and not merely busy, so the priority of the node processes is lowered. */
 const LONG_STALL_MS = 200
@@ -89,6 +75,11 @@ const LONG_STALL_MS = 200
 const TRANSIT_MS = 25
 /** An election needs four messages in a row, with the pre-vote, and should end within half a timeout. */
 const TRANSITS_PER_TIMEOUT = 8
+
+export interface CloseOptions {
+  /** Set by a caller that writes to the run folder after the run has closed, and then calls `releaseRunFolder`. */
+  readonly holdsFolder?: boolean
+}
 
 export class Run implements RunPort {
   readonly options: RunOptions
@@ -105,59 +96,17 @@ export class Run implements RunPort {
   readonly plan: NetworkPlan
   /** The seeded random stream that resolves sets such as `random(2)` and `follower`. */
   readonly random: Random
-  /** The nodes of the user's last fault command, which the node set `last` refers to. */
-  last: readonly EndpointId[] = []
-  /** The newest command that disturbs the cluster, from the moment at which it begins. */
-  lastFault: string | null = null
-  readonly changes = new ChangeLog()
-  readonly stepOrigin = new StepOrigin()
-  readonly stalls = new StallLog()
-  readonly faultPeriods = new FaultPeriods()
-  readonly periods = new PeriodLog()
-  readonly requests = new RequestLog()
-  readonly actions = new ActionLog()
-  /** Nodes whose disks the lab damaged, with the cause. Such a node is expected to halt. */
-  readonly damaged = new Map<EndpointId, string>()
-  readonly recovery = new RecoveryRecord()
-  readonly checked = new Map<string, TimedVerdict>()
-  /** Set once a lesson has written this run's result file, so that the interactive session does not overwrite it. */
-  judged = false
-  /** Cleared in a challenge, where a check must judge only the student's own requests. */
-  makesFinalReads = true
-  /** When a check may consume the jobs of a queue and the events of a watch. See `final-drain.ts`. */
-  finalDrain: 'never' | 'if-unknown' | 'always' = 'never'
-  /** Set by a caller that writes to the run folder after the run has closed, and then calls `releaseRunFolder`. */
-  holdsFolder = false
-  chaos: ActiveChaos | null = null
-  readonly turns = new KeyedMutex()
-  readonly applicationLinks = new ApplicationLinks(this)
-  readonly applicationState = new ApplicationState()
+  readonly record: LabRecord
+  readonly injected: InjectedFaults
   readonly faultWatch = new FaultWatch(this)
-  readonly splitWrites: SplitWrites
-  readonly undoStack: UndoStack
-  /** In the order of their injection. */
-  readonly timedFaults = new Set<TimedFault>()
-  /** The other timers: of a load or chaos, of a scheduled repair, and of a lease. The key is what a later command replaces one by. */
-  readonly timers = new Map<unknown, LabTimer>()
-  readonly faultPairing = new FaultPairing()
-  readonly members = new MembershipClient(this)
-  readonly leaving = new LeaveTracker(this)
-  readonly chaosOverrides = new ChaosOverrides()
-  /** Number of `chaos start` commands so far. It is part of the seed, so each start draws different faults. */
-  chaosStarts = 0
-  /** The further time that the checks of liveness give a user's protocol after a fault with `hold=`. */
-  backOffMs = 0
-  /** The keys that a resumed run read at its start, if the store may have had others. */
-  knownInitialKeys: ReadonlySet<string> | null = null
-  readonly timeline: RunTimeline
-  /** Settings that `set` changed, newest last. */
-  readonly changed: SettingChange[] = []
-  /** The hidden settings of the nodes that lie or have lied (`ModeFaults.lies`). Unlike `changed`, they end with this run. */
+  readonly turns = new KeyedMutex()
+  readonly application = { links: new ApplicationLinks(this), state: new ApplicationState(), supervisor: new AppSupervisor(this) }
+  readonly membership = { client: new MembershipClient(this), leaving: new LeaveTracker(this) }
+  /** The hidden settings of the nodes that lie or have lied (`ModeFaults.lies`). Unlike those that `set` changed, they end with this run. */
   readonly #lieSettings: Record<string, string> = {}
   #components: RunComponents | null = null
   /** A random id carried in every datagram, so that datagrams from other processes on the host are rejected. */
   readonly runId = randomInt(1, 0xffffffff)
-  readonly supervisor = new AppSupervisor(this)
   readonly #ending = new AbortController()
   readonly #stallReporter: StallReporter
   readonly #closers = new AsyncDisposableStack()
@@ -193,8 +142,7 @@ export class Run implements RunPort {
     this.options = options
     const layout = parseZoneLayout(options.settings)
     this.plan = new NetworkPlan(layout === null ? null : new ZoneMap(layout))
-    this.splitWrites = new SplitWrites(this.plan)
-    this.undoStack = new UndoStack(this.plan)
+    this.injected = new InjectedFaults(this.plan)
     this.observer = options.mode.observers?.createRunObserver?.()
     this.random = seededRandom(`${options.seed}/lab`)
     this.folder = options.folder === undefined ? labComputer().makeRunFolder(options.baseDir, options.seed) : runFolderAt(options.folder)
@@ -205,10 +153,10 @@ export class Run implements RunPort {
     this.credentials = credentialsOfRun(process.env, options)
     this.events = new EventStream(this.folder.events, nowNs, this.credentials)
     this.dilation = waitsForMachine(options) ? new TimeDilation(this.clock, this.folder.lease, this.events) : null
-    this.timeline = new RunTimeline(options.settings)
-    this.events.listen((event) => this.timeline.onEvent(event))
-    this.events.listen((event) => this.stalls.onEvent(event, leaderLabelsOf(options.mode).event))
-    this.events.listen((event) => this.faultPeriods.endDiskLosses(this, event.time))
+    this.record = new LabRecord(options.settings)
+    this.events.listen((event) => this.record.timeline.onEvent(event))
+    this.events.listen((event) => this.record.stalls.onEvent(event, leaderLabelsOf(options.mode).event))
+    this.events.listen((event) => this.record.faultPeriods.endDiskLosses(this, event.time))
     this.sceneTracker = new SceneTracker(this.events, options)
     const onFull = (why: string): void => this.events.emit('note', why)
     const onUnwritable = (error: Error): void => this.#fail(error)
@@ -232,9 +180,6 @@ export class Run implements RunPort {
       (stall) => this.#onStall(stall),
       () => this.clock,
     )
-    this.#closers.defer(() => {
-      if (!this.holdsFolder && options.holdFolder !== true) releaseRunFolder(this.folder.path)
-    })
     this.#closers.defer(() => this.events.close())
     this.#closers.defer(() => this.history.close())
     this.#closers.defer(() => this.dilation?.close())
@@ -293,7 +238,11 @@ export class Run implements RunPort {
 
   /** The current settings, including changes by `set`. */
   get settings(): Settings {
-    return { ...this.options.settings, ...Object.fromEntries(this.changed.map(({ name, value }) => [name, value])), ...this.#lieSettings }
+    return {
+      ...this.options.settings,
+      ...Object.fromEntries(this.record.settingChanges.map(({ name, value }) => [name, value])),
+      ...this.#lieSettings,
+    }
   }
 
   summary(): ClusterSummary {
@@ -327,7 +276,7 @@ export class Run implements RunPort {
     const beginNs = this.clock.nowNs()
     const client = await this.client(id)
     const result = await client.invoke(about === undefined ? request : { ...request, about }, until === undefined ? {} : { until })
-    if (request.options !== undefined) this.timeline.noteOptions(id, beginNs, this.clock.nowNs(), request.options)
+    if (request.options !== undefined) this.record.timeline.noteOptions(id, beginNs, this.clock.nowNs(), request.options)
     // While a transaction is open, an operation may be waiting for its locks.
     if (!isInternal && isPlainRequest(request) && this.history.recorder.openTransactions.size === 0) {
       const error = result.outcome === 'ok' ? null : (result.code ?? 'timeout')
@@ -343,9 +292,9 @@ export class Run implements RunPort {
   async applyNetwork(fault: Fault): Promise<void> {
     const atNs = await this.network.apply(this.plan.takeUpdates())
     this.history.recorder.fault(fault, atNs)
-    this.faultPeriods.update(this, fault, atNs)
+    this.record.faultPeriods.update(this, fault, atNs)
     this.faultWatch.update()
-    this.applicationLinks.note(atNs)
+    this.application.links.note(atNs)
     await this.#openComponents.clients.reach()
     await this.load.reach((id) => this.plan.destinationsOf(id, this.cluster.ids))
     this.health.onFaultsChanged()
@@ -355,8 +304,8 @@ export class Run implements RunPort {
   async set(name: string, value: string): Promise<void> {
     this.cluster.set(name, value)
     this.health.set(name, value)
-    this.recovery.earlierSettings.push({ settings: this.settings, untilNs: this.clock.nowNs() })
-    this.changed.push({ name, value })
+    this.record.recovery.earlierSettings.push({ settings: this.settings, untilNs: this.clock.nowNs() })
+    this.record.settingChanges.push({ name, value })
     this.events.emit('setting', undefined, { name, value })
     await this.#openComponents.clients.set(name, value)
     await this.load.set(name, value)
@@ -394,8 +343,8 @@ export class Run implements RunPort {
 
   recordFault(fault: Fault): void {
     const recorded = this.history.recorder.fault(fault)
-    this.stalls.onFault(recorded, (id) => this.#canLead(id))
-    if (this.#components !== null) this.faultPeriods.update(this, fault, recorded.time)
+    this.record.stalls.onFault(recorded, (id) => this.#canLead(id))
+    if (this.#components !== null) this.record.faultPeriods.update(this, fault, recorded.time)
     this.faultWatch.update()
     this.#components?.health.onFaultsChanged()
     this.sceneTracker.sampleNow()
@@ -418,7 +367,7 @@ export class Run implements RunPort {
     if (goesOnFrom === undefined) return
     this.#closers.defer(() => rmSync(earlierHistoryPath(this.folder.path), { force: true }))
     try {
-      this.knownInitialKeys = await resumeRun(this, goesOnFrom)
+      this.record.noteInitialKeys(await resumeRun(this, goesOnFrom))
     } catch (error) {
       this.#fail(error instanceof Error ? error : new Error(String(error)))
     }
@@ -427,14 +376,14 @@ export class Run implements RunPort {
   async startLoad(plan: LoadPlan): Promise<void> {
     const earlierNs = this.history.recorder.completeUpToNs
     await this.load.start(plan)
-    this.requests.beginLoad(earlierNs)
+    this.record.requests.beginLoad(earlierNs)
     for (const id of plan.clients) this.plan.addEndpoint(id)
     await this.network.apply(this.plan.takeUpdates())
     await this.load.reach((id) => this.plan.destinationsOf(id, this.cluster.ids))
   }
 
-  close(): Promise<void> {
-    this.#closing ??= this.#close()
+  close({ holdsFolder = this.options.holdFolder === true }: CloseOptions = {}): Promise<void> {
+    this.#closing ??= this.#close(holdsFolder)
     return this.#closing
   }
 
@@ -513,9 +462,9 @@ export class Run implements RunPort {
       this.plan.addEndpoint(id)
       this.plan.zones?.move(id, zone)
     }
-    this.undoStack.network.repeat()
+    this.injected.undoStack.network.repeat()
     if (this.#components === null) return
-    this.faultPeriods.extendToClients(this.plan, this.clock.nowNs())
+    this.record.faultPeriods.extendToClients(this.plan, this.clock.nowNs())
     this.sceneTracker.sampleNow()
   }
 
@@ -544,19 +493,19 @@ export class Run implements RunPort {
       if (event.event.type === JOURNAL_EVENT) return
     }
     if (event.type === 'exit') this.observer?.onCrash(this.#originOf(event.node))
-    if (event.type === 'exit' && this.supervisor.isDeploying(event.node)) {
+    if (event.type === 'exit' && this.application.supervisor.isDeploying(event.node)) {
       this.events.emit('note', `${event.node} exited before it had acknowledged a write, which is no crash`)
       this.health.onFaultsChanged()
-      void this.supervisor.onExit(event.node, event.command)
+      void this.application.supervisor.onExit(event.node, event.command)
       return
     }
     emitClusterEvent(this.events, this.mode, event, this.#components === null)
     if (event.type !== 'exit') return
     if (this.#components === null && this.options.resumeFrom !== undefined)
-      this.damaged.set(event.node, 'it started with the disk of an earlier run, which may be damaged')
+      this.injected.damaged.set(event.node, 'it started with the disk of an earlier run, which may be damaged')
     this.recordFault({ kind: 'exit', nodes: [event.node], text: `${event.node} ${event.reason}` })
-    if (this.#components !== null && isAppCopy(event.node)) this.applicationState.firstCrash ??= this.driver.applicationRecord?.lastExit
-    void this.supervisor.onExit(event.node, event.command)
+    if (this.#components !== null && isAppCopy(event.node)) this.application.state.firstCrash ??= this.driver.applicationRecord?.lastExit
+    void this.application.supervisor.onExit(event.node, event.command)
   }
 
   #onHealthEvent(event: HealthEvent): void {
@@ -580,12 +529,18 @@ export class Run implements RunPort {
     if (!stall.stopped && stall.ms >= LONG_STALL_MS) this.#components?.cluster.lowerNodePriority()
   }
 
-  async #close(): Promise<void> {
+  async #close(holdsFolder: boolean): Promise<void> {
     this.#ending.abort()
-    this.chaos?.cancel()
+    this.injected.chaos?.cancel()
     this.dilation?.stop()
     await this.endSlowMotion()
-    await this.#closers.disposeAsync().catch((error) => Promise.reject(firstErrorOf(error)))
+    try {
+      await this.#closers.disposeAsync()
+    } catch (error) {
+      throw firstErrorOf(error)
+    } finally {
+      if (!holdsFolder) releaseRunFolder(this.folder.path)
+    }
   }
 }
 

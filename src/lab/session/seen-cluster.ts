@@ -12,7 +12,7 @@ export function seenClusterOf(run: Run, session: Session): SeenCluster {
   const leader = scene.leader !== null && live.includes(scene.leader) ? scene.leader : null
   const { state, since } = run.health.observed
   // The scene is sampled, so a command from a pipe may start before it shows the previous change. The health shows a failure at once.
-  const hasNewFault = run.changes.lastOfCluster?.kind === 'fault' && state !== 'healthy'
+  const hasNewFault = run.record.changes.lastOfCluster?.kind === 'fault' && state !== 'healthy'
   const hasProcessFault = run.cluster.isImpaired || scene.nodes.some((node) => node.state !== 'live')
   return {
     leader,
@@ -21,11 +21,11 @@ export function seenClusterOf(run: Run, session: Session): SeenCluster {
     dead: inState('dead'),
     down: inState('dead').length + inState('asleep').length,
     unreachable: ids.filter((id) => !live.includes(id) || (leader !== null && id !== leader && !run.plan.isLinked(id, leader))),
-    lastTargets: run.last,
+    lastTargets: run.injected.lastTargets,
     isHealthy: state === 'healthy',
     healthSinceMs: since / 1e6,
     hasFaults: hasNewFault || hasProcessFault || run.plan.describe().length > 0,
-    hasScheduledChange: run.chaos !== null || run.changes.scheduled.length > 0,
+    hasScheduledChange: run.injected.chaos !== null || run.record.changes.scheduled.length > 0,
     hasLoad: run.load.running,
     loadOutcome: session.background.loadOutcome,
   }

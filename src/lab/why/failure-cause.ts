@@ -72,7 +72,7 @@ export async function explainBrokenRule(run: Run, { claim, baseline, sinceNs, ju
 export async function explainFailedCheck(run: Run, name: string, recoveryNs: number): Promise<FailureCause | null> {
   if (name === availableChecker.name) return explainScope(run, SCOPE_OF_AVAILABLE)
   if (name === 'termination') return explainScope(run, { sinceNs: recoveryNs })
-  const { failedProbe } = run.recovery
+  const { failedProbe } = run.record.recovery
   // The verdict has the error of the probe already, and only messages can add to that.
   if (name !== RECOVERS_CHECK || failedProbe === null || run.network.pastTrace === undefined) return null
   const record = recordOfRun(run)
@@ -102,7 +102,7 @@ async function explainScope(run: Run, scope: Scope | null): Promise<FailureCause
 async function explainOwnRequest(run: Run, { command, startNs }: FailedStep): Promise<FailureCause | null> {
   const record = recordOfRun(run)
   const client = 'options' in command ? command.options.as : undefined
-  const ended = requestsOfUser(run.mode, run.requests.all, record.nowNs).filter(
+  const ended = requestsOfUser(run.mode, run.record.requests.all, record.nowNs).filter(
     (request) => request.outcome !== 'pending' && request.beginNs >= startNs && (client === undefined || request.client === client),
   )
   // Commands in the background have requests too. The step's own has just ended.
@@ -122,7 +122,7 @@ async function explain(run: Run, record: RunRecord, request: ChosenRequest): Pro
 
 function scopeOfStep(run: Run, { command, startNs, markNs }: FailedStep): Scope | null {
   if (command.name === 'recover') return { sinceNs: startNs }
-  if (command.name === 'load') return { sinceNs: run.requests.loadBeginNs }
+  if (command.name === 'load') return { sinceNs: run.record.requests.loadBeginNs }
   if (command.name === 'check') return command.checker === availableChecker.name ? SCOPE_OF_AVAILABLE : null
   return command.name === 'expect' ? scopeOfClaim(run, command.expectation.claim, markNs, startNs) : null
 }
@@ -199,6 +199,6 @@ function requestOfScanned(run: Run, scanned: Scanned, nowNs: number): ChosenRequ
   const history = run.history.events()
   const request = history.typeAt(scanned.at) === 'invoke' ? pendingRequestAt(history, scanned.at, nowNs) : requestAt(history, scanned)
   const middleNs = (request.beginNs + request.endNs) / 2
-  const logged = requestsOfUser(run.mode, run.requests.all, nowNs)
+  const logged = requestsOfUser(run.mode, run.record.requests.all, nowNs)
   return logged.find(({ client, beginNs, endNs }) => client === request.client && beginNs <= middleNs && middleNs <= endNs) ?? request
 }

@@ -3,7 +3,8 @@ import type { Run } from '../run/run.ts'
 import type { RunRecord } from './explanation.ts'
 
 export function recordOfRun(run: Run): RunRecord {
-  const { mode, clock, events, faultPeriods, network, plan, timeline } = run
+  const { mode, clock, events, network, plan } = run
+  const { faultPeriods, timeline } = run.record
   const nowNs = clock.nowNs()
   faultPeriods.endDiskLosses(run, nowNs)
   return {

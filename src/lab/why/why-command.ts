@@ -58,7 +58,7 @@ function outcomeOf(explanation: Explanation): CommandOutcome {
 }
 
 /** Without a request of the user, a plain `why` takes one of the load. */
-function chooseRequest({ mode, requests, history }: Run, topic: Topic, nowNs: number): ChosenRequest | null {
+function chooseRequest({ mode, record: { requests }, history }: Run, topic: Topic, nowNs: number): ChosenRequest | null {
   const ofUser = requestsOfUser(mode, requests.all, nowNs)
   if (topic === null && ofUser.length > 0) return ofUser.at(-1) ?? null
   const { latestUnserved, slowestServed } = requestsOfLoad(history.events(), requests.loadBeginNs)

@@ -2,6 +2,7 @@
 
 import { ANOMALY_WORDS } from '../../models/anomaly-names.ts'
 import { checkNameOf } from '../../models/transactions.ts'
+import { HEALTH_STATES } from '../../protocol/cluster-view.ts'
 import type { Mode, SubjectSpec } from '../../protocol/mode.ts'
 import { normalizeDecimal } from '../../util/decimal.ts'
 import { parseDuration, parseSkew } from '../../util/units.ts'
@@ -42,7 +43,6 @@ const HEALTH_WITHIN_MS = 4000
 /** `lab.acked` is the lab's own subject, even if a protocol declares one of that name. */
 export const LAB_PREFIX = 'lab.'
 
-const HEALTH_STATES = ['healthy', 'degraded', 'unhealthy'] as const
 /** The subjects that are measured in milliseconds. */
 const TIMED_SUBJECTS: readonly string[] = ['latency', 'read-latency', 'write-latency', 'offset']
 const OPS: readonly ComparisonOp[] = ['=', '!=', '<', '<=', '>', '>=']

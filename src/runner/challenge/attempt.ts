@@ -6,6 +6,7 @@
 import { waitUntilReady } from '../../lab/context/cluster-readiness.ts'
 import { abortableDelay } from '../../lab/context/command-context.ts'
 import type { Lab } from '../../lab/lab.ts'
+import type { CheckPolicy } from '../../lab/run/check-policy.ts'
 import { endIdleChecker } from '../../lab/run/checking/checker-thread.ts'
 import { optionsFromSettings } from '../../lab/run/options-from-settings.ts'
 import { removeRunFolder } from '../../lab/run/recording/run-folder.ts'
@@ -53,7 +54,6 @@ export class Attempt {
     for (const folder of lab.earlier.splice(0)) removeRunFolder(folder)
     // With the thread of an earlier attempt, the first check would take less time.
     endIdleChecker()
-    lab.run.makesFinalReads = false
     await waitUntilReady(lab, signal)
     for (const block of challenge.setup) {
       const state = await runBlock(block)
@@ -103,17 +103,16 @@ export class Attempt {
     if (!this.isOpen || this.goal.status !== 'unknown') return
     this.isRecovered = true
     await lab.execute(lab.parse('recover'), { author: 'lab', signal })
-    lab.run.makesFinalReads = true
-    await this.#pause()
+    await this.#pause('reads')
   }
 
-  async #pause(): Promise<void> {
+  async #pause(checkPolicy: CheckPolicy = 'history-only'): Promise<void> {
     const { lab, challenge, signal } = this.#on
     const { run, session } = lab
     await abortableDelay(challenge.pauseMs - INPUT_WINDOW_MS, signal)
     if (run.failure !== null) throw run.failure
     if (signal.aborted) return
-    this.goal = await judgeGoal({ run, session, signal, author: 'lab' }, challenge.check)
+    this.goal = await judgeGoal({ run, session, signal, author: 'lab', checkPolicy }, challenge.check)
     await run.sceneTracker.catchUp()
     this.isStale = false
     this.#nextStart = abortableDelay(INPUT_WINDOW_MS, signal).then(() => {

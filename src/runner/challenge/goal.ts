@@ -16,7 +16,7 @@ export async function judgeGoal(scope: CommandScope, { steps }: LabBlock): Promi
     if (command.name !== 'expect') continue
     const mayWait = conditions.every(({ holds }) => holds === true)
     const { holds, undecided, isVacant, actual, wanted, violated } = await evaluate({ ...scope, line }, command.expectation, mayWait)
-    const verdict = violated === undefined ? undefined : scope.run.checked.get(violated)?.verdict
+    const verdict = violated === undefined ? undefined : scope.run.record.checked.get(violated)?.verdict
     const { claim, text } = command.expectation
     // The observation names only the first node of a set, although the claim holds on all.
     const holdsOnSet = holds && claim.kind === 'comparison' && 'nodes' in claim.fact && claim.fact.nodes !== null

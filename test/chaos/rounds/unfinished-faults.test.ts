@@ -1,14 +1,16 @@
 /** Tests what chaos does about a fault that does not end as planned. */
+
 import { expect, test } from 'vitest'
 import { ChaosRunner } from '../../../src/lab/nemesis/chaos-runner.ts'
+import { RecoveryRecord } from '../../../src/lab/run/recovery-record.ts'
 import { commandOn } from '../../../src/language/command-parts.ts'
 import { checkTermination } from '../../../src/runner/recovery-liveness-check.ts'
 
 test('a join of unknown outcome is undone and reported', async () => {
   const lines = []
   const execute = async (line) => (lines.push(line) === 1 ? { ok: false, isUnknown: true } : { ok: true })
-  const run = { options: { seed: 1 }, chaosStarts: 0, processViews: () => [] }
-  const runner = new ChaosRunner(run, (self) => self.inject('join n6', commandOn('leave', ['n6'])), execute)
+  const run = { options: { seed: 1 }, processViews: () => [] }
+  const runner = new ChaosRunner(run, 1, (self) => self.inject('join n6', commandOn('leave', ['n6'])), execute)
   await runner.stop()
   expect([lines, runner.unconfirmed, runner.injected]).toEqual([['join n6', 'leave n6'], ['join n6'], 0])
 })
@@ -21,8 +23,8 @@ test.each([
     mode: { health: {} },
     driver: {},
     clock: { nowNs: () => 0 },
-    damaged: new Set(),
-    recovery: {},
+    injected: { damaged: new Set() },
+    record: { recovery: new RecoveryRecord() },
     health: { observed: { state: 'degraded' }, predicted: { state: 'degraded' } },
     history: { recorder: { faults: () => [{ kind: 'wipe' }] } },
     processViews: () => [{ id: 'n1', state: 'live' }],

@@ -354,7 +354,7 @@ test('a task completes with any equivalent command or is left to the lesson; the
     expect(player.interceptLine('kill leader')).toBe(false)
     expect(player.interceptLine(`kill ${chosen}`)).toBe(true)
     await eventually(() => expect(player.state.phase.kind).toBe('turn'), 20)
-    expect(lab.run.last).toEqual([chosen])
+    expect(lab.run.injected.lastTargets).toEqual([chosen])
     expect(player.interceptLine('status')).toBe(false)
     expect(player.state).toMatchObject({ phase: { shown: false }, notice: null })
     expect(player.interceptLine('restart all')).toBe(true)

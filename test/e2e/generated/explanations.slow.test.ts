@@ -36,7 +36,7 @@ function explanationsOf(mode: string, { faults, pause, hasZones }) {
       for (const line of ['put a 1', ...faults.flat(), `wait ${pause}`, 'put a 2 timeout=1s', 'get a timeout=1s', 'wait 500ms'])
         await give(run, line)
       const record = recordOfRun(run.lab.run)
-      const requests = requestsOfUser(record.mode, run.lab.run.requests.all, record.nowNs).slice(1)
+      const requests = requestsOfUser(record.mode, run.lab.run.record.requests.all, record.nowNs).slice(1)
       let isPending = true
       const explained = Promise.all(
         requests.map(async (request) => ({ request, explanation: await explainRequest(record, request) })),

@@ -30,7 +30,7 @@ async function ask(line: string, seen: readonly (readonly [number, State])[], pr
   }
   const run = {
     health,
-    changes: new ChangeLog(),
+    record: { changes: new ChangeLog() },
     load: { running: false },
     mode: { health: {} },
     cluster: { ids: [] },

@@ -23,10 +23,12 @@ function runWith({ stalls, requests = [], isDilated = false, hadElection = false
     dilation: isDilated ? {} : null,
     load: {},
     history: { events: () => columns, writtenEvents: () => columns },
-    stalls: {
-      since: (ns) => all.filter(({ time }) => time >= ns),
-      hadElectionIn: () => hadElection,
-      wasLeaderDeposedSince: () => wasDeposed,
+    record: {
+      stalls: {
+        since: (ns) => all.filter(({ time }) => time >= ns),
+        hadElectionIn: () => hadElection,
+        wasLeaderDeposedSince: () => wasDeposed,
+      },
     },
   }
 }

@@ -1,9 +1,9 @@
 /** Tests what is reported about nodes that were asked to leave, and when their processes are stopped. Uses fake timers. */
 
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
+import { InjectedFaults } from '../../../src/lab/run/injected-faults.ts'
 import { LeaveTracker } from '../../../src/lab/run/membership/leave-tracker.ts'
 import type { Run } from '../../../src/lab/run/run.ts'
-import { UndoStack } from '../../../src/lab/run/undo-stack.ts'
 import { NetworkPlan } from '../../../src/network/fault-plan.ts'
 import type { LeaveProgress, NodeView } from '../../../src/protocol/mode.ts'
 import { KeyedMutex } from '../../../src/util/io/mutexes.ts'
@@ -28,10 +28,8 @@ function stand(): Stand {
     ending: new AbortController().signal,
     events: { emit: (_type: string, text: string) => told?.push(text) },
     turns: new KeyedMutex(),
-    last: [],
-    damaged: new Map(),
+    injected: new InjectedFaults(new NetworkPlan()),
     plan: new NetworkPlan(),
-    undoStack: new UndoStack(new NetworkPlan()),
     applyNetwork: async () => undefined,
     cluster: {
       get ids() {

@@ -2,7 +2,7 @@
 
 import { credentialsOfRun } from '../../../drivers/run-credentials.ts'
 import { outOfScopeOf } from '../../../lab/expect/check-runner.ts'
-import { writeLabText, writeSuiteResult } from '../../../lab/results/result-files.ts'
+import { writeLabText } from '../../../lab/results/result-files.ts'
 import { healthTimelineOf, operationCountsOf } from '../../../lab/results/run-totals.ts'
 import { serverResultOf } from '../../../lab/results/server-result.ts'
 import type { RunOptions } from '../../../lab/run/run-options.ts'
@@ -59,7 +59,6 @@ export async function runLessonChecks(
   })
   const credentials = credentialsOfRun(process.env, run)
   writeLabText(folder, credentials.mask(source.text))
-  writeSuiteResult(credentials.mask(suite))
-  lab.run.judged = true
+  lab.storeResult(credentials.mask(suite))
   return suite
 }

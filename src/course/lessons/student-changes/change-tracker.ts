@@ -146,7 +146,7 @@ export class StudentChangeTracker {
     this.#takeSnapshot(lab)
     const { run, session } = lab
     if (this.#expected === null || this.#expected.standing.cluster !== run.folder.path) return
-    run.last = this.#expected.last
+    run.injected.noteTargets(this.#expected.last)
     for (const [name, value] of this.#expected.variables) session.variables.set(name, value)
   }
 
@@ -171,7 +171,7 @@ export class StudentChangeTracker {
     const now: LabSnapshot = {
       standing: captureFaultState(run, this.#starts),
       leader: run.summary().leader,
-      last: run.last,
+      last: run.injected.lastTargets,
       variables: new Map(session.variables),
     }
     const [before, expected, newest] = [this.#lastSnapshot, this.#expected, this.#pending.at(-1)]

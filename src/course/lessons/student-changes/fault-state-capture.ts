@@ -14,7 +14,7 @@ export function captureFaultState(run: Run, starts: LastStartCommands): FaultSta
     cluster: run.folder.path,
     nodes: run.processViews().map((view) => captureNode(run, view)),
     network: run.plan.commands(),
-    chaos: run.chaos === null ? null : starts.chaos,
+    chaos: run.injected.chaos === null ? null : starts.chaos,
     load: run.load.running ? starts.load : null,
     loadRate: run.load.rate,
     transactions: [...run.history.recorder.openTransactions].map(([client, open]) => ({ client, ...open })),

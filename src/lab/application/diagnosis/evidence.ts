@@ -50,14 +50,14 @@ export interface Evidence extends LastState {
 /** Resolves to null if no writes go through an application. */
 export async function lastStateOf(run: Run): Promise<LastState | null> {
   if (run.mode.data?.http?.isApplication !== true || run.driver.applicationRecord === undefined) return null
-  const isDeploying = appIds(run.settings).some((id) => run.supervisor.isDeploying(id))
-  return { endNs: run.clock.nowNs(), lastFault: run.lastFault, isDeploying, servers: await run.driver.applicationRecord.servers() }
+  const isDeploying = appIds(run.settings).some((id) => run.application.supervisor.isDeploying(id))
+  return { endNs: run.clock.nowNs(), lastFault: run.injected.lastFault, isDeploying, servers: await run.driver.applicationRecord.servers() }
 }
 
 export function collectEvidence(run: Run, state: LastState | null): Evidence | undefined {
   const { http, transactions } = run.mode.data ?? {}
   if (state === null || http === undefined) return undefined
-  const { applicationState } = run
+  const applicationState = run.application.state
   const history = run.history.settle()
   const listed = listedWrites(history)
   const [allowedCause, recentCause] = [lossCausesOf(run), lossCausesOf(run, REPLICATION_LAG_MS)]

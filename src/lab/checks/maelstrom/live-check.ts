@@ -62,7 +62,7 @@ async function checkUntilSettled(run: Run): Promise<TimedVerdict | null> {
     const checked = await judge(run, startNs)
     const { verdict, notes = [] } = checked.verdict
     if (verdict === 'valid' && notes.length === 0) return withUnreadNodes(run, checked)
-    if (run.faults().length > 0 || run.chaos !== null) return { ...checked, verdict: unknownUnderFaults(checked.verdict) }
+    if (run.faults().length > 0 || run.injected.chaos !== null) return { ...checked, verdict: unknownUnderFaults(checked.verdict) }
     const deadlineNs = lastChangeNs + waitMs * 1e6
     if (startNs >= deadlineNs) return checked
     await abortableDelay(Math.min(pauseMs, Math.max(1, (deadlineNs - run.clock.nowNs()) / 1e6)), run.ending)

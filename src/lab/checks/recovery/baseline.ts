@@ -48,9 +48,9 @@ function seesAllData({ parts }: LabRun): boolean {
 
 /** Call it before the lab's first command on this cluster. A later write of the lab's own could flush one that the fault is to lose. */
 export async function takeBaseline(run: Run, kind: BaselineKind, signal: AbortSignal): Promise<void> {
-  if (run.recovery.baseline !== null) return
+  if (run.record.recovery.baseline !== null) return
   const baseline = new Map<string, number>()
-  run.recovery.baseline = baseline
+  run.record.recovery.baseline = baseline
   const { read, write: offeredWrite } = nodeProbesOf(run.mode)
   const write = kind === 'reads' ? undefined : offeredWrite
   if (read === undefined && write === undefined) return
@@ -58,7 +58,7 @@ export async function takeBaseline(run: Run, kind: BaselineKind, signal: AbortSi
     if (read === undefined) return
     const answers = await askAll(run, read, run.cluster.ids, PROTOCOL_TIMEOUT_MS)
     baseline.set(read.f, countWorking(answers))
-    run.recovery.haveAllNodesServed = areAllServed(run, answers)
+    run.record.recovery.haveAllNodesServed = areAllServed(run, answers)
     return
   }
   const endMs = run.clock.nowMs() + START_MS * run.options.patience
@@ -74,7 +74,7 @@ export async function takeBaseline(run: Run, kind: BaselineKind, signal: AbortSi
       hasChanged ||= count !== baseline.get(probe.f)
       hasServed ||= count > 0
       baseline.set(probe.f, count)
-      if (write === undefined) run.recovery.haveAllNodesServed = areAllServed(run, answers)
+      if (write === undefined) run.record.recovery.haveAllNodesServed = areAllServed(run, answers)
       // A node that ignores requests costs only one timeout. If all ignore the first, the client program may have been slow to start.
       const responsive = nodes.filter((_, at) => answers[at]?.kind !== 'silent')
       if (responsive.length > 0 || round > 1 || probe !== probes[0]) nodes = responsive

@@ -28,7 +28,7 @@ export function nodeDemands(run: Run, kinds: readonly ('read' | 'write')[]): rea
   const probes = nodeProbesOf(run.mode)
   return kinds.flatMap((kind) => {
     const probe = probes[kind]
-    const nodes = run.recovery.baseline?.get(probe?.f ?? '') ?? 0
+    const nodes = run.record.recovery.baseline?.get(probe?.f ?? '') ?? 0
     return probe === undefined || nodes === 0 ? [] : [{ probe, nodes, about: 'node' }]
   })
 }
@@ -92,7 +92,7 @@ function mustAnswerOf({ mode, settings, cluster }: Run): readonly string[] {
 function requiredOperations(run: Run, operations: readonly HistoryOperation[]): readonly string[] {
   const isRepeatable = (f: string): boolean => {
     const keys = operations.filter((one) => one.f === f && one.outcome === 'ok').map(({ key }) => key)
-    return run.mode.source === undefined || new Set(keys).size < keys.length || (run.recovery.baseline?.get(f) ?? 0) > 0
+    return run.mode.source === undefined || new Set(keys).size < keys.length || (run.record.recovery.baseline?.get(f) ?? 0) > 0
   }
   const promised = mustAnswerOf(run)
   const ofKeys = ALWAYS_SERVED.filter((f) => run.mode.data?.mayWait?.includes(f) !== true && (promised.includes(f) || isRepeatable(f)))
@@ -112,8 +112,8 @@ function currentValues(operations: readonly HistoryOperation[]): ReadonlyMap<str
 }
 
 /** If only some nodes served the lab's own key, the others may hold other keys, so one node is enough. */
-function nodesForEachKey({ recovery, options }: Run, f: string): number {
-  return recovery.baseline?.get(f) === options.nodes ? options.nodes : 1
+function nodesForEachKey({ record, options }: Run, f: string): number {
+  return record.recovery.baseline?.get(f) === options.nodes ? options.nodes : 1
 }
 
 /** A server of a built-in mode that answers reads for the whole cluster also passes each write on to the leader. */

@@ -15,7 +15,7 @@ export function hasFirstSettings(run: Run): boolean {
 
 /** Once a setting has changed, a failed request may have been meant to fail, so only the served ones are left. */
 export function underPresentSettings(run: Run, operations: readonly HistoryOperation[]): readonly HistoryOperation[] {
-  const others = run.recovery.earlierSettings.flatMap(({ settings, untilNs }, at, all) =>
+  const others = run.record.recovery.earlierSettings.flatMap(({ settings, untilNs }, at, all) =>
     arePresent(run, settings) ? [] : { fromNs: all[at - 1]?.untilNs ?? 0, untilNs },
   )
   if (others.length === 0) return operations
@@ -24,8 +24,8 @@ export function underPresentSettings(run: Run, operations: readonly HistoryOpera
   return operations.filter((one) => one.outcome === 'ok' && isOutside(one))
 }
 
-function arePresent({ changed, settings: present }: Run, settings: Settings): boolean {
-  return changed.every(({ name }) => settings[name] === present[name])
+function arePresent({ record, settings: present }: Run, settings: Settings): boolean {
+  return record.settingChanges.every(({ name }) => settings[name] === present[name])
 }
 
 /**
@@ -34,11 +34,11 @@ function arePresent({ changed, settings: present }: Run, settings: Settings): bo
  */
 export function writersBeforeFaults(run: Run): ReadonlyMap<string | null, ReadonlySet<EndpointId>> {
   const writers = new Map<string | null, Set<EndpointId>>()
-  if (!run.recovery.haveAllNodesServed) return writers
+  if (!run.record.recovery.haveAllNodesServed) return writers
   const all = pairOperations(run.history.settle())
   const firstFaultNs = run.history.recorder.faults()[0]?.time ?? 0
   const firstOwnNs = all.find(({ invoke }) => invoke.about !== undefined)?.invoke.time
-  const endNs = Math.min(firstFaultNs, firstOwnNs ?? firstFaultNs, run.recovery.firstActionNs ?? firstFaultNs)
+  const endNs = Math.min(firstFaultNs, firstOwnNs ?? firstFaultNs, run.record.recovery.firstActionNs ?? firstFaultNs)
   for (const { f, key, outcome, completion } of underPresentSettings(run, all)) {
     if (f !== 'put' || outcome !== 'ok' || completion?.node === undefined || completion.time > endNs) continue
     writers.set(key, (writers.get(key) ?? new Set<EndpointId>()).add(completion.node))

@@ -13,17 +13,17 @@ export const RECOVERS_CHECK = 'recovers'
  * The final reads have already waited for the keys that they could not read.
  */
 export async function checkRecovers(run: Run, isChaos: boolean): Promise<CheckResult[]> {
-  if (run.recovery.failure === null) await awaitRecovery(run, demandsOf(run, isChaos), run.clock.nowNs())
-  const { failure } = run.recovery
+  if (run.record.recovery.failure === null) await awaitRecovery(run, demandsOf(run, isChaos), run.clock.nowNs())
+  const { failure } = run.record.recovery
   if (failure === null) return []
   return [{ name: RECOVERS_CHECK, ...failure, passed: false }]
 }
 
 function demandsOf(run: Run, isChaos: boolean): readonly Demand[] {
-  const { mode, makesFinalReads } = run
+  const { mode, options } = run
   // The simulator tests the built-in protocols, and their lessons show the last state.
   const isTested = hasRecoveryTimeSetting(mode) || (mode.driver === undefined && (mode.source !== undefined || isChaos))
   const isExempt = (mode.health.excuseOutage?.(false) ?? null) !== null
-  if (!hasHadFault(run) || !isTested || isExempt || !makesFinalReads) return []
+  if (!hasHadFault(run) || !isTested || isExempt || options.isChallenge) return []
   return [...(hasFirstSettings(run) ? nodeDemands(run, ['read', 'write']) : []), ...keyDemands(run, isChaos)]
 }

@@ -1,9 +1,11 @@
 /** Repeats requests until they are served, or until the recovery time is over. No meaning is taken from the words of an error. */
+
 import type { Verdict } from '../../../checkers/checker.ts'
 import { formatHistoryValue } from '../../../checkers/explain/value-format.ts'
 import { finalReadClients } from '../../../history/final-read-clients.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { hasRecoveryTimeSetting, OUT_OF_SERVICE_SETTING, outOfServiceNodes, recoveryTimeOf } from '../../../protocol/recovery-time.ts'
+import { type CheckPolicy, isAtEnd } from '../../run/check-policy.ts'
 import type { ReadTarget } from '../../run/checking/final-read-rounds.ts'
 import type { Run } from '../../run/run.ts'
 import { checkRetryAdvice } from '../mode-checks.ts'
@@ -13,21 +15,21 @@ import { countWorking, hasFailed, type ProbeAnswer, sendProbe } from './probes.t
 const PAUSE_MS = 250
 
 export function recoveryMs(run: Run): number {
-  return (recoveryTimeOf(run.mode, run.settings, run.cluster.ids.length).ms + run.backOffMs) * run.options.patience
+  return (recoveryTimeOf(run.mode, run.settings, run.cluster.ids.length).ms + run.injected.backOffMs) * run.options.patience
 }
 
-export function hasHadFault({ history, lastFault }: Run): boolean {
+export function hasHadFault({ history, injected }: Pick<Run, 'history' | 'injected'>): boolean {
   // Each `recover` is recorded among the faults, also the one that ends the lab.
-  return lastFault !== null || history.recorder.faults().some(({ kind }) => kind !== 'recover')
+  return injected.lastFault !== null || history.recorder.faults().some(({ kind }) => kind !== 'recover')
 }
 
 /** Whether the lab has ended, and nothing hinders the cluster any more. An operator's action can leave a key behind as a fault can. */
-export function canAwaitRecovery(run: Run): boolean {
-  if (!hasHadFault(run) && run.actions.runs.length === 0) return false
-  return run.finalDrain !== 'never' && run.makesFinalReads && checkRetryAdvice(run) === null && !run.recovery.isUnhealthy
+export function canAwaitRecovery(run: Run, policy: CheckPolicy): boolean {
+  if (!hasHadFault(run) && run.record.actions.runs.length === 0) return false
+  return isAtEnd(policy) && checkRetryAdvice(run) === null && !run.record.recovery.isUnhealthy
 }
 
-/** Returns whether all demands were served, in the recovery time from `fromNs`. If one stays refused, sets `run.recovery.failure`. */
+/** Returns whether all demands were served, in the recovery time from `fromNs`. If one stays refused, the recovery record gets its `failure`. */
 export async function awaitRecovery(run: Run, demands: readonly Demand[], fromNs: number): Promise<boolean> {
   const wait = new RecoveryWait(run, fromNs)
   const queue = demands.values()
@@ -55,15 +57,15 @@ class RecoveryWait {
   async until(client: EndpointId, demand: Demand): Promise<boolean> {
     const run = this.#run
     // A node that has crashed meanwhile is reported as a crash.
-    while (run.recovery.failure === null && !run.ending.aborted && checkRetryAdvice(run) === null) {
+    while (run.record.recovery.failure === null && !run.ending.aborted && checkRetryAdvice(run) === null) {
       const isLastTry = this.#waitedMs() >= this.#limitMs
       const answers = await this.#ask(client, demand)
       if (this.#suffices(answers, demand)) return true
       if (countWorking(answers) === 0 && this.#excused.size > 0) return false
       const subject = subjectOf(demand)
       if (isLastTry) {
-        run.recovery.failure ??= this.#notRecovered(demand, answers)
-        run.recovery.failedProbe ??= answers.find(hasFailed)?.logged ?? null
+        run.record.recovery.failure ??= this.#notRecovered(demand, answers)
+        run.record.recovery.failedProbe ??= answers.find(hasFailed)?.logged ?? null
       } else if (!this.#isAnnounced) run.events.emit('note', `the check waits for ${subject} to be served`, { waitsFor: subject })
       this.#isAnnounced = true
       await run.clock.delay(PAUSE_MS, run.ending)
@@ -84,7 +86,7 @@ class RecoveryWait {
 
   /** The time in which the machine stalled does not count. */
   #waitedMs(): number {
-    const stalledMs = this.#run.stalls.since(this.#fromNs).reduce((sum, { labMs }) => sum + labMs, 0)
+    const stalledMs = this.#run.record.stalls.since(this.#fromNs).reduce((sum, { labMs }) => sum + labMs, 0)
     return (this.#run.clock.nowNs() - this.#fromNs) / 1e6 - stalledMs
   }
 
@@ -142,7 +144,7 @@ function excusedProcesses(run: Run): ReadonlySet<EndpointId> {
   const left = struckBy('retired').filter((node) => !hasRejoined(node))
   const named = outOfServiceNodes(run.mode, run.settings)
   const absent = run.driver.operator?.absent.keys() ?? []
-  return new Set([...run.damaged.keys(), ...struckBy('wipe'), ...left, ...absent, ...named])
+  return new Set([...run.injected.damaged.keys(), ...struckBy('wipe'), ...left, ...absent, ...named])
 }
 
 function subjectOf({ probe: { f, key }, about }: Demand): string {

@@ -22,7 +22,7 @@ export async function executeClock(scope: CommandScope, { nodes, change, text }:
   const { run } = scope
   const names = ids.join(' ')
   const field = change.kind === 'skew' ? 'skewMs' : 'drift'
-  const read = (id: EndpointId): number => run.chaosOverrides.usersValue(field, id, run.cluster.clockOf(id)[field])
+  const read = (id: EndpointId): number => run.injected.chaosOverrides.usersValue(field, id, run.cluster.clockOf(id)[field])
   const before = new Map(ids.map((id) => [id, read(id)]))
   changeClocks(scope, ids, change)
   if (scope.author === 'person') watchEffect(scope, text, field, before)
@@ -46,7 +46,7 @@ function changeClocks({ run, author }: CommandScope, ids: readonly EndpointId[],
   run.recordFault(faultRecord('clock', ids, `${ids.join(' ')} ${change.kind}`))
 }
 
-function changedByChaos({ cluster, chaosOverrides }: Run, id: EndpointId, change: ClockChange): ClockFault {
+function changedByChaos({ cluster, injected: { chaosOverrides } }: Run, id: EndpointId, change: ClockChange): ClockFault {
   const current = cluster.clockOf(id)
   const wanted = withChange(NO_CLOCK_FAULT, change)
   return {

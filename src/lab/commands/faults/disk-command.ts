@@ -45,7 +45,7 @@ export async function executeDisk(scope: CommandScope, { nodes, change, text }: 
 /** Damages each node's files, and says how. The caller must hold the nodes' locks, so that none restarts before the damage is recorded. */
 async function damageFiles(scope: CommandScope, ids: readonly EndpointId[], fault: FileFault): Promise<string> {
   const answer = await injectDamage(scope.run, ids, fault)
-  for (const id of ids) scope.run.damaged.set(id, `disk ${fault.kind}`)
+  for (const id of ids) scope.run.injected.damaged.set(id, `disk ${fault.kind}`)
   recordForUndo(scope, { text: `disk ${ids.join(' ')} ${fault.kind}`, whyIrreversible: 'the files are permanently changed' })
   return answer
 }

@@ -43,11 +43,11 @@ function repairDevices(scope: CommandScope, ids: readonly EndpointId[], change: 
 
 function changeDevice({ run, author }: CommandScope, id: EndpointId, change: DeviceChange): void {
   // Record the damage before injecting it, because the node may halt immediately.
-  if (change.kind === 'full' || change.kind === 'fail') run.damaged.set(id, `disk ${change.kind}`)
+  if (change.kind === 'full' || change.kind === 'fail') run.injected.damaged.set(id, `disk ${change.kind}`)
   const current = run.cluster.diskOf(id)
   const wanted = withChange(current, change)
   if (author === 'chaos') {
-    const slowMs = run.chaosOverrides.change('slowMs', id, current.slowMs, wanted.slowMs)
+    const slowMs = run.injected.chaosOverrides.change('slowMs', id, current.slowMs, wanted.slowMs)
     run.cluster.setDisk([id], { ...current, slowMs })
   } else run.cluster.setDisk([id], wanted)
 }
@@ -65,7 +65,7 @@ function withChange(current: DiskFault, change: DeviceChange): DiskFault {
   }
 }
 
-function usersFault({ cluster, chaosOverrides }: Run, id: EndpointId): DiskFault {
+function usersFault({ cluster, injected: { chaosOverrides } }: Run, id: EndpointId): DiskFault {
   const fault = cluster.diskOf(id)
   return { ...fault, slowMs: chaosOverrides.usersValue('slowMs', id, fault.slowMs) }
 }
@@ -91,7 +91,8 @@ async function restoreDevices(
 
 /** Restarts those of the nodes that have halted on a disk error, and returns them. A node that the user has killed stays down. */
 async function restartHalted({ run, session }: CommandScope, ids: readonly EndpointId[]): Promise<readonly EndpointId[]> {
-  const { cluster, undoStack } = run
+  const { cluster } = run
+  const { undoStack } = run.injected
   // A node may be halting on a disk error right now, so wait until it answers or exits.
   await Promise.all(ids.map((id) => cluster.inspect(id, { what: 'status' }, HALT_TIMEOUT_MS)))
   const halted = ids.filter((id) => isDead(run, id) && undoStack.layers.top('process', id, cluster.stateTokenOf(id)) === undefined)

@@ -90,7 +90,7 @@ async function inject(
   text = fault.text,
 ): Promise<void> {
   const { run, author, line } = scope
-  const edit = run.undoStack.network.apply(change, author === 'person')
+  const edit = run.injected.undoStack.network.apply(change, author === 'person')
   // Chaos draws its links at random, so some of them are idle.
   if (author === 'person') {
     const alone = run.plan.copyWithoutFaults()
@@ -102,7 +102,7 @@ async function inject(
 }
 
 function repair({ run, author }: CommandScope, change: NetworkChange): void {
-  run.undoStack.network.apply(change, author === 'person')
+  run.injected.undoStack.network.apply(change, author === 'person')
 }
 
 /** Executes `heal`. When issued by chaos, it removes only chaos's own partitions and blocked links, not the user's. */

@@ -85,7 +85,7 @@ async function deploy(scope: CommandScope, targets: readonly EndpointId[]): Prom
     const message = `the start of ${names} was not tested. To test it, remove "restart: false" under "read:"`
     return withReportedNote(scope, ok(`left ${names} running`), { code: 'not-restarted', message })
   }
-  await run.supervisor.deploy(targets, signal)
+  await run.application.supervisor.deploy(targets, signal)
   return ok(`deployed ${names}`)
 }
 

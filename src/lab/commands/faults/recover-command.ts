@@ -20,7 +20,7 @@ export const HALT_TIMEOUT_MS = 3_000
 
 /** Undoes every fault, then waits until the cluster is healthy again, or as healthy as lost disks allow. */
 export async function executeRecover({ run, session, signal, author }: CommandScope): Promise<CommandOutcome> {
-  const { chaos } = run
+  const { chaos } = run.injected
   const faults = activeFaultsOf(run)
   // Stop all sources of new faults first.
   const cancelledFaults = session.cancelScheduledFaults()
@@ -29,8 +29,7 @@ export async function executeRecover({ run, session, signal, author }: CommandSc
     ...(cancelledFaults > 0 ? [`cancelled ${cancelledFaults} scheduled fault${cancelledFaults === 1 ? '' : 's'}`] : []),
     ...(chaos === null ? [] : ['stopped chaos']),
   ]
-  run.chaos = null
-  await chaos?.stop()
+  await run.injected.stopChaos()
   await run.sceneTracker.sampleCopiesInPartition()
   await undoFaults(run, faults)
   const dead = inState(run, 'dead')
@@ -132,13 +131,13 @@ async function undoFaults(run: Run, { disks, liars }: ActiveFaults): Promise<voi
   // A fault that has begun may still wait for its node, as a `kill` behind a `restart` does.
   await run.turns.runExclusive(processesOf(run), async () => {})
   await run.cluster.wake(inState(run, 'asleep'))
-  run.undoStack.clear()
+  run.injected.undoStack.clear()
   run.plan.heal()
   run.plan.clearLinks()
   run.plan.clearHolds()
   await run.applyNetwork(faultRecord('recover'))
   // Wait for each node that has had a disk fault to answer or exit, since it may be halting on a disk error right now.
-  const mayHalt = processesOf(run).filter((id) => disks.includes(id) || run.damaged.has(id))
+  const mayHalt = processesOf(run).filter((id) => disks.includes(id) || run.injected.damaged.has(id))
   await Promise.all(mayHalt.map((id) => run.cluster.inspect(id, { what: 'status' }, HALT_TIMEOUT_MS)))
 }
 

@@ -26,7 +26,8 @@ export async function withTimeLimit(
     const kind = isFault ? 'repair' : (changeKindOf(scope.run, begun.stop) ?? 'repair')
     const unschedule = scheduleChange(scope, kind, `the end of ${text}`)
     const unlist = isFault ? listTimedFault(scope, text, begun, forMs) : null
-    if (!isFault) scope.run.timers.set(begun.stop.name, { text, endNs: scope.run.clock.nowNs() + forMs * 1e6, isRunning: begun.isRunning })
+    if (!isFault)
+      scope.run.injected.timers.set(begun.stop.name, { text, endNs: scope.run.clock.nowNs() + forMs * 1e6, isRunning: begun.isRunning })
     void scope.run.clock.delay(forMs, scope.run.ending).then(async () => {
       unschedule()
       unlist?.()
@@ -39,22 +40,22 @@ export async function withTimeLimit(
 /** Returns the function that takes the fault off the list. */
 function listTimedFault({ run }: CommandScope, text: string, fault: ReversibleFault, forMs: number): () => void {
   const timed = { text, fault, endNs: run.clock.nowNs() + forMs * 1e6 }
-  run.timedFaults.add(timed)
-  return () => run.timedFaults.delete(timed)
+  run.injected.timedFaults.add(timed)
+  return () => run.injected.timedFaults.delete(timed)
 }
 
 async function endFault(lab: LabPort, scope: CommandScope, fault: ReversibleFault): Promise<void> {
   const { run } = scope
   const beganNs = run.clock.nowNs()
   const endChange = beginChange(scope, 'repair', `the end of ${fault.text}`, fault)
-  run.undoStack.remove(fault)
+  run.injected.undoStack.remove(fault)
   try {
     const reversal = await lab.always.duringFault(fault.reverse())
     endChange(reversal === null ? null : 'repair')
     if (reversal === null) return
     const { text, command } = reversal
     const parsed = parseLine(command, { mode: run.mode })
-    const fields = parsed.ok ? run.faultPairing.record('undone', partsOf(parsed.command)) : {}
+    const fields = parsed.ok ? run.record.faultPairing.record('undone', partsOf(parsed.command)) : {}
     run.events.emit('undone', `${fault.text} ended: ${text}`, { command, ...fields, beganNs })
   } catch (error) {
     endChange('repair')

@@ -8,14 +8,14 @@ import type { InjectedFault, Reversal } from '../../run/undo-stack.ts'
 import { faultRecord } from './fault-records.ts'
 
 export async function executeUndo({ run }: CommandScope): Promise<CommandOutcome> {
-  const fault = run.undoStack.peek()
+  const fault = run.injected.undoStack.peek()
   if (fault === undefined) {
-    if (run.chaos !== null) return refused('cannot undo a single fault while chaos is running. Type "chaos stop"')
+    if (run.injected.chaos !== null) return refused('cannot undo a single fault while chaos is running. Type "chaos stop"')
     return refused(run.faults().length === 0 ? 'there is no fault to undo' : 'none of your faults can be undone separately. Type "recover"')
   }
-  run.undoStack.remove(fault)
+  run.injected.undoStack.remove(fault)
   if ('reverse' in fault) return ok(`undid ${fault.text}: ${(await fault.reverse())?.text ?? 'it had just ended'}`)
-  const earlier = run.undoStack.peek()
+  const earlier = run.injected.undoStack.peek()
   const next = earlier === undefined ? '' : `; the next undo applies to ${earlier.text}`
   return refused(`cannot undo "${fault.text}": ${fault.whyIrreversible}${next}`)
 }
@@ -23,7 +23,7 @@ export async function executeUndo({ run }: CommandScope): Promise<CommandOutcome
 /** Only the user's faults are recorded, because chaos ends its own. */
 export function recordForUndo({ run, author, timeLimit }: CommandScope, fault: InjectedFault): void {
   if (author !== 'person') return
-  run.undoStack.push(fault)
+  run.injected.undoStack.push(fault)
   if ('reverse' in fault) timeLimit?.begun.push(fault)
 }
 
@@ -42,7 +42,7 @@ interface NodeFault<T> {
 export function recordNodeFault<T>(scope: CommandScope, { text, name, before, read, reverse }: NodeFault<T>): void {
   const { run, author } = scope
   if (author !== 'person') return
-  const { layers } = run.undoStack
+  const { layers } = run.injected.undoStack
   const own = [...before].map(([id, previous]): [EndpointId, FaultLayer<T>] => [id, { previous, injected: read(id) }])
   for (const [id, layer] of own) layers.add(name, id, layer)
   const exists = (id: EndpointId): boolean => run.processViews().some((view) => view.id === id)
@@ -72,7 +72,7 @@ export interface NetworkRepair {
 /** Records a network fault. It is reversed in one update, so the other faults do not end even for a moment. */
 export function recordNetworkFault(scope: CommandScope, text: string, edit: NetworkEdit, repair: NetworkRepair): void {
   const { run, session, timeLimit } = scope
-  const { network } = run.undoStack
+  const { network } = run.injected.undoStack
   edit.isAwaited = timeLimit !== undefined
   recordForUndo(scope, {
     text,

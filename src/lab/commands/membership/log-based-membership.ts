@@ -113,5 +113,5 @@ function requestChange(
   standby = false,
 ): Promise<OperationResult> {
   const defaultMs = run.health.predicted.state === 'unhealthy' ? TIMEOUT_WITHOUT_MAJORITY_MS : TIMEOUT_MS
-  return run.members.send(f, { node, timeoutMs: (timeoutMs ?? defaultMs) * session.patience, ...(standby && { as: 'learner' }) })
+  return run.membership.client.send(f, { node, timeoutMs: (timeoutMs ?? defaultMs) * session.patience, ...(standby && { as: 'learner' }) })
 }

@@ -48,13 +48,13 @@ async function join(
   const node = resolveJoiningNode(scope, named)
   // A process already runs if the node is still handing off its data after `leave`, or if an earlier join has not taken effect.
   const isOutside = run.cluster.ids.includes(node) && run.mode.membership?.current?.(run.views())?.members.includes(node) === false
-  const hasProcess = isOutside || run.leaving.isDraining(node)
+  const hasProcess = isOutside || run.membership.leaving.isDraining(node)
   const first = await run.turns.runExclusive([node], async () => {
     if (!hasProcess) refuseExistingNode(scope, node)
     refuseInvalidClusterSize(scope, run.cluster.ids.length + (hasProcess ? 0 : 1), `${node} cannot join`)
     const seedId = seed === null ? findLiveNodeExcept(scope, [node]) : await seedNode(scope, await resolveOneNode(scope, seed, 'seed='))
     if (seedId === null) throw new Refusal('no running node can handle the join request. Restart or wake a node first')
-    run.leaving.cancel(node, 'back')
+    run.membership.leaving.cancel(node, 'back')
     if (!hasProcess) await addNode(run, node)
     return seedId
   })
@@ -80,7 +80,7 @@ async function joinThrough(
   const endMs = timeoutMs === undefined ? null : nowMs() + timeoutMs * session.patience
   for (let through = first, mayHaveJoined = false; ; triedSeeds.push(through)) {
     const leftMs = endMs === null ? JOIN_TIMEOUT_MS * session.patience : Math.max(1, Math.ceil(endMs - nowMs()))
-    const result = await run.members.send('join', { node, seed: through, timeoutMs: leftMs })
+    const result = await run.membership.client.send('join', { node, seed: through, timeoutMs: leftMs })
     mayHaveJoined ||= result.outcome === 'info'
     const next =
       result.outcome === 'ok' || result.code !== 'no-change' || triedSeeds.length === maxSeeds

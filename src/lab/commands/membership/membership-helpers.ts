@@ -52,7 +52,7 @@ export function refuseExistingNode({ run }: CommandScope, node: EndpointId): voi
 }
 
 export function findLiveNodeExcept({ run }: CommandScope, excluded: readonly EndpointId[]): EndpointId | null {
-  const found = run.views().find(({ id, state }) => state === 'live' && !excluded.includes(id) && !run.leaving.isDraining(id))
+  const found = run.views().find(({ id, state }) => state === 'live' && !excluded.includes(id) && !run.membership.leaving.isDraining(id))
   return found?.id ?? null
 }
 

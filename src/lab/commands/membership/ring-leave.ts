@@ -31,10 +31,10 @@ export async function executeLeave(scope: CommandScope, command: LeaveCommand): 
   // Send the request to the leaving node if it is live, otherwise to another live node.
   const contact = via ?? (stateOf(scope, node) === 'live' ? node : findLiveNodeExcept(scope, [node])) ?? node
   const timeoutMs = (command.timeoutMs ?? LEAVE_TIMEOUT_MS) * scope.session.patience
-  const watch = run.leaving.watch(node)
+  const watch = run.membership.leaving.watch(node)
   const finished = new AbortController()
   const until = AbortSignal.any([finished.signal, scope.signal])
-  const result = await Promise.race([run.members.send('leave', { node, via: contact, timeoutMs, until }), watch.ended])
+  const result = await Promise.race([run.membership.client.send('leave', { node, via: contact, timeoutMs, until }), watch.ended])
   watch.stop()
   finished.abort()
   if (typeof result === 'string') return outcomeOfLeave(scope, node, result)
@@ -46,16 +46,16 @@ export async function executeLeave(scope: CommandScope, command: LeaveCommand): 
     return ok(`${node} was not in the ring; its process is stopped`)
   }
   if (result.outcome === 'fail') {
-    run.leaving.forget(node)
+    run.membership.leaving.forget(node)
     return fail(errorCodeOf(result), errorReasonOf(result))
   }
-  if (!run.leaving.isDraining(node)) return unconfirmedChange(scope, 'removal', node, result)
-  const waits = `${node} waits for ${run.leaving.waitsFor(node)}`
+  if (!run.membership.leaving.isDraining(node)) return unconfirmedChange(scope, 'removal', node, result)
+  const waits = `${node} waits for ${run.membership.leaving.waitsFor(node)}`
   return unknown(errorCodeOf(result), `${waits}; it will stop when other nodes have copied its data; undo: join ${node}`)
 }
 
 async function outcomeOfLeave(scope: CommandScope, node: EndpointId, end: LeaveOutcome): Promise<CommandOutcome> {
-  const { leaving } = scope.run
+  const { leaving } = scope.run.membership
   switch (end) {
     case 'left':
       leaving.forget(node)
@@ -107,11 +107,11 @@ function removeNow(
       throw new Refusal(`${node} is no longer in the cluster; the nodes are ${run.cluster.ids.join(' ')}`)
     const contact = via ?? findLiveNodeExcept(scope, [node])
     if (contact === null) throw new Refusal('no other running node can handle the removal. Restart or wake a node first')
-    const result = await run.members.send('remove', { node, via: contact, timeoutMs: timeoutMs * session.patience })
+    const result = await run.membership.client.send('remove', { node, via: contact, timeoutMs: timeoutMs * session.patience })
     // `no-member` means that the node has already left or never joined; only its process remains to be stopped.
     const isOut = result.outcome === 'ok' || result.code === 'no-member'
     if (isOut) {
-      run.leaving.cancel(node, 'removed')
+      run.membership.leaving.cancel(node, 'removed')
       await retireNode(run, node)
       return null
     }
@@ -133,7 +133,7 @@ async function resolveDepartingNode(
   if (contact !== null && stateOf(scope, contact) !== 'live')
     throw new Refusal(`${contact}, which must handle the request, is ${stateOf(scope, contact)}`)
   await run.turns.runExclusive([node], async () => {
-    const staying = run.cluster.ids.filter((id) => id !== node && !run.leaving.nodes.includes(id))
+    const staying = run.cluster.ids.filter((id) => id !== node && !run.membership.leaving.nodes.includes(id))
     if (!run.cluster.ids.includes(node)) throw new Refusal(`there is no ${node}`)
     if (staying.length === 0)
       throw new Refusal(`${node} is the only remaining node, so it cannot ${name === 'leave' ? 'leave' : 'be removed'}`)

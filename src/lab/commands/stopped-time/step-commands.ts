@@ -92,7 +92,7 @@ async function executeDrop(run: Run, numbers: readonly number[]): Promise<Comman
   }
   await run.sceneTracker.departures.poll()
   if (!hasDropped) throw new Refusal(results.join('; '))
-  run.undoStack.push({ text: `drop ${numbers.join(' ')}`, whyIrreversible: 'a lost message cannot be restored' })
+  run.injected.undoStack.push({ text: `drop ${numbers.join(' ')}`, whyIrreversible: 'a lost message cannot be restored' })
   return ok(results.join('; '))
 }
 

@@ -1,8 +1,10 @@
 /** Finds the stale reads and lost writes of a run, and decides what its history cannot tell. */
+
 import { KeyValueHistory, type WriteEvidence } from '../../../checkers/data-anomalies.ts'
 import type { Anomalies } from '../../../checkers/staleness/stale-reads.ts'
 import { BadHistory } from '../../../history/bad-history-error.ts'
 import { NOTHING_LOST } from '../../../models/id-workload.ts'
+import type { CheckPolicy } from '../../run/check-policy.ts'
 import type { TimedVerdict } from '../../run/checking/unchecked-operations.ts'
 import type { Run } from '../../run/run.ts'
 import { judgeUnrecorded } from '../check-runner.ts'
@@ -39,7 +41,7 @@ export function findLostWrites(run: Run, checked: TimedVerdict | null): Findings
 }
 
 /** Returns the latest verdict of `nothing-lost`, unless a write or a fault has followed it. */
-export function currentLossVerdict({ checked, changes, history }: Run): TimedVerdict | null {
+export function currentLossVerdict({ record: { checked, changes }, history }: Pick<Run, 'record' | 'history'>): TimedVerdict | null {
   const latest = checked.get(NOTHING_LOST)
   if (latest === undefined || (changes.lastDisturbance?.atNs ?? 0) > latest.atNs) return null
   const events = history.writtenEvents()
@@ -48,10 +50,10 @@ export function currentLossVerdict({ checked, changes, history }: Run): TimedVer
 }
 
 /** Makes the final reads, unless a check has just done so. The verdict does not become a result of the run. */
-export async function judgeLosses(run: Run): Promise<TimedVerdict> {
+export async function judgeLosses(run: Run, policy: CheckPolicy): Promise<TimedVerdict> {
   const current = currentLossVerdict(run)
   if (current !== null && current.verdict.verdict !== 'unknown') return current
-  return { verdict: await judgeUnrecorded(run, NOTHING_LOST), atNs: run.clock.nowNs() }
+  return { verdict: await judgeUnrecorded(run, NOTHING_LOST, policy), atNs: run.clock.nowNs() }
 }
 
 function searchHistory({ history, mode }: Run, search: (history: KeyValueHistory) => Findings): Findings {

@@ -1,8 +1,9 @@
 /** Reads one figure of the comparison table for `expect` or `let`. */
+
 import type { Figure, FigureFact } from '../../../language/command-ast.ts'
 import { plural } from '../../../util/plural.ts'
 import { PUNCTUAL_NS } from '../../../workload/load/due-requests.ts'
-import { type CommandScope, noteAddedWait } from '../../context/command-context.ts'
+import { type CommandScope, noteAddedWait, policyOfScope } from '../../context/command-context.ts'
 import type { FactObservation } from '../../context/subject-reader.ts'
 import { Refusal } from '../../run/command-outcome.ts'
 import { scanOperations } from '../../run/history-queries.ts'
@@ -29,7 +30,7 @@ const UNJUDGED = {
 /** Covers the requests that were due until now, and first waits for those of them that are still open. Throws Refusal. */
 export async function readFigure(scope: CommandScope, fact: FigureFact): Promise<FactObservation> {
   const { figure, period, zone, access } = fact
-  const { names } = scope.run.periods
+  const { names } = scope.run.record.periods
   if (period !== null && !names.includes(period)) {
     const advice = names.length === 0 ? `Begin it with "period ${period}"` : `The periods so far: ${names.join(', ')}`
     throw new Refusal(`there is no period "${period}". ${advice}`)
@@ -46,14 +47,14 @@ export async function readFigure(scope: CommandScope, fact: FigureFact): Promise
 async function read(scope: CommandScope, fact: FigureFact): Promise<Reading> {
   const { run } = scope
   const { figure, period } = fact
-  const untilNs = Math.min(run.clock.nowNs(), period === null ? Number.POSITIVE_INFINITY : run.periods.endNs(period))
+  const untilNs = Math.min(run.clock.nowNs(), period === null ? Number.POSITIVE_INFINITY : run.record.periods.endNs(period))
   if (!(await awaitRequests(scope, untilNs))) return undetermined('some requests are still open')
   if (recordedUntilNs(run) < untilNs) return undetermined('the history reached its size limit')
   const all = listPlacedRequests(run, untilNs)
   if (figure.name === 'throughput') return readThroughput(run, fact, all, untilNs)
   const requests = all.filter((request) => isSelected(fact, request))
   if (countOf(requests) === 0) return undetermined('no request was due. Start a load, or send requests')
-  if (figure.name === 'stale-reads' || figure.name === 'lost-writes') return readAnomalies(run, fact, requests)
+  if (figure.name === 'stale-reads' || figure.name === 'lost-writes') return readAnomalies(scope, fact, requests)
   if (hasUnlimitedLoad(run, period)) return undetermined('no request is ever due at rate=max. Give the load a rate, such as rate=100/s')
   return readService(figure, requests)
 }
@@ -83,12 +84,13 @@ function readThroughput(run: Run, fact: FigureFact, all: readonly PlacedRequest[
   return rangeReading(perSecond(answers), perSecond(answers + unsent), UNSENT)
 }
 
-async function readAnomalies(run: Run, fact: FigureFact, requests: readonly PlacedRequest[]): Promise<Reading> {
+async function readAnomalies(scope: CommandScope, fact: FigureFact, requests: readonly PlacedRequest[]): Promise<Reading> {
+  const { run } = scope
   const wanted = fact.figure.name === 'stale-reads' ? 'read' : 'write'
   if (!hasKeyValueHistory(run)) return undetermined('the history has no key-value operations')
   if (!requests.some(({ access, state }) => access === wanted && state === 'answered')) return undetermined(`no ${wanted} was answered`)
   if (wanted === 'write' && run.load.running) return undetermined('a load is still writing. Type "load stop" first')
-  const findings = wanted === 'read' ? findStaleReads(run) : findLostWrites(run, await judgeLosses(run))
+  const findings = wanted === 'read' ? findStaleReads(run) : findLostWrites(run, await judgeLosses(run, policyOfScope(scope)))
   if ('why' in findings) return undetermined(findings.why)
   const { count, atLeast } = countAnomalies(run, findings, fact)
   return count === null ? rangeReading(atLeast, Number.POSITIVE_INFINITY, UNJUDGED[wanted]) : { value: count }

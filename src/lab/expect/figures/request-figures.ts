@@ -48,7 +48,7 @@ export function accessOf(history: EventColumns, at: number): Access | null {
 export function placeRequest(run: Run, { client = '', time }: Pick<HistoryEvent, 'client' | 'time'>): Placement {
   const { schedule } = run.load
   return {
-    period: run.periods.nameAt(schedule.dueNsOf(time)),
+    period: run.record.periods.nameAt(schedule.dueNsOf(time)),
     zone: schedule.loadAt(time)?.zones?.[endpointOf(client)] ?? run.plan.zones?.zoneOf(client),
   }
 }
@@ -57,7 +57,7 @@ export function placeRequest(run: Run, { client = '', time }: Pick<HistoryEvent,
 export function listPlacedRequests(run: Run, untilNs: number): readonly PlacedRequest[] {
   const history = run.history.writtenEvents()
   const { schedule } = run.load
-  const cutsNs = [...run.periods.boundariesNs.filter((ns) => ns < untilNs), untilNs]
+  const cutsNs = [...run.record.periods.boundariesNs.filter((ns) => ns < untilNs), untilNs]
   const placed: PlacedRequest[] = []
   // A load chooses an operation only when it sends it, so the mix of its sent requests stands in for that of the others.
   const mixes = new Map<LoadSpan | undefined, Map<Access | null, number>>()
@@ -67,7 +67,7 @@ export function listPlacedRequests(run: Run, untilNs: number): readonly PlacedRe
     if (at === undefined) {
       const total = mix.values().reduce((sum, sent) => sum + sent, 0)
       for (const [access, sent] of mix)
-        placed.push({ ...request, count: (count * sent) / total, access, period: run.periods.nameAt(dueNs) })
+        placed.push({ ...request, count: (count * sent) / total, access, period: run.record.periods.nameAt(dueNs) })
       continue
     }
     const access = accessOf(history, at)
@@ -87,9 +87,9 @@ export function measuredSpans(run: Run, requests: readonly Request[], period: st
   })
   return (loads.length > 0 ? loads : [ofRequests()]).flatMap((active) => {
     const toNs = Math.min(active.toNs, untilNs)
-    const startsNs = [active.fromNs, ...run.periods.boundariesNs.filter((ns) => ns > active.fromNs)].filter((ns) => ns < toNs)
+    const startsNs = [active.fromNs, ...run.record.periods.boundariesNs.filter((ns) => ns > active.fromNs)].filter((ns) => ns < toNs)
     const spans = startsNs.map((fromNs, at) => ({ fromNs, toNs: startsNs[at + 1] ?? toNs }))
-    return spans.filter(({ fromNs }) => period === null || run.periods.nameAt(fromNs) === period)
+    return spans.filter(({ fromNs }) => period === null || run.record.periods.nameAt(fromNs) === period)
   })
 }
 
@@ -104,7 +104,7 @@ export function measureThroughput(requests: readonly Request[], spans: readonly 
 }
 
 /** Whether a load ran at `rate=max` in the period, or in the whole run. Its requests are never due. */
-export function hasUnlimitedLoad({ load, periods }: Run, period: string | null): boolean {
+export function hasUnlimitedLoad({ load, record: { periods } }: Run, period: string | null): boolean {
   return load.schedule.unlimitedPeriods.some(({ fromNs, toNs }) => {
     const timesNs = [fromNs, ...periods.boundariesNs.filter((ns) => ns > fromNs && ns < toNs)]
     return period === null || timesNs.some((ns) => periods.nameAt(ns) === period)

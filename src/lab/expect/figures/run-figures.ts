@@ -34,7 +34,7 @@ export function measureFigures(run: Run, { latencies, hasEndedEarly, losses }: F
   const zones = (run.plan.zones?.layout.names ?? []).filter((name) => requests.some(({ zone }) => zone === name))
 
   const measurePeriod = (period: string | null): PeriodFigures => {
-    const endNs = period === null ? Number.POSITIVE_INFINITY : run.periods.endNs(period)
+    const endNs = period === null ? Number.POSITIVE_INFINITY : run.record.periods.endNs(period)
     const isPartial = endNs > untilNs || (hasEndedEarly && !Number.isFinite(endNs))
     const spans = measuredSpans(run, requests, period, untilNs)
     const measure = (zone: string | null): Figures => {
@@ -60,7 +60,7 @@ export function measureFigures(run: Run, { latencies, hasEndedEarly, losses }: F
 
   return {
     whole: measurePeriod(null),
-    periods: run.periods.names.map(measurePeriod),
+    periods: run.record.periods.names.map(measurePeriod),
     latencies,
     deadlinesMs: [...new Set(requests.map(({ deadlineMs }) => deadlineMs))],
   }

@@ -5,6 +5,7 @@ import { joinWithOr } from '../../../language/setting-parser.ts'
 import { nearestWord } from '../../../language/spelling-suggestions.ts'
 import { compareValues } from '../../../language/value-comparison.ts'
 import { findMode, modes } from '../../../modes/core-modes.ts'
+import { HEALTH_STATES } from '../../../protocol/cluster-view.ts'
 import { isClient, isHelper, isNode } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import type { Mode, SubjectSpec } from '../../../protocol/mode.ts'
@@ -124,7 +125,7 @@ function domainOf(fact: Fact, context: ComparisonContext): Domain {
     case 'ratio':
       return { ...NON_NEGATIVE, min: -LARGEST }
     case 'predicted':
-      return { kind: 'words', words: ['healthy', 'degraded', 'unhealthy'], isOpen: false }
+      return { kind: 'words', words: HEALTH_STATES, isOpen: false }
     case 'order':
       return { kind: 'words', words: ['before', 'after', 'concurrent', 'same'], isOpen: false }
     case 'mode':

@@ -31,11 +31,11 @@ export function warnIfVerdictStale(scope: Scope, name: string, { verdict, notJud
  * its faults and its keys after them, so one claim, expected answer or check is enough.
  */
 export function warnIfFaultUnjudged({ run, session }: Pick<CommandScope, 'run' | 'session'>): void {
-  const change = run.changes.lastDisturbance
+  const change = run.record.changes.lastDisturbance
   if (change === null || (session.lastJudgedNs ?? -1) >= change.atNs) return
   // A claim or check that is stale has said so itself.
   if (session.warnings.some(({ code }) => code === 'stale-evidence')) return
-  const ofHistory = [...run.checked].filter(([, { verdict }]) => verdict.operations > 0)
+  const ofHistory = [...run.record.checked].filter(([, { verdict }]) => verdict.operations > 0)
   const isCurrent = ({ verdict, atNs }: TimedVerdict): boolean => verdict.notJudged === undefined && atNs >= change.atNs
   if (ofHistory.length === 0 || ofHistory.some(([, checked]) => isCurrent(checked))) return
   warnOfStaleEvidence({ session }, `nothing was judged after "${change.text}". Add an operation or a claim after that command`)
@@ -49,7 +49,7 @@ export function warnOfScheduledChange(scope: Scope, { text }: Expectation, sched
 /** Call after a limit on operations has held. The baseline of a rule's counter is older than its block. */
 export function warnIfNoOperation(scope: CommandScope, expectation: Expectation): void {
   const { run, session, ruleBaseline } = scope
-  const change = run.changes.lastDisturbance
+  const change = run.record.changes.lastDisturbance
   const baseline = ruleBaseline?.() ?? session.mark
   const counted = counterClaimOf(session, expectation)
   if (change === null || change.atNs < baseline.ns || !counted?.isUpperLimit || !OPERATION_COUNTERS.includes(counted.counter)) return
@@ -62,7 +62,8 @@ export function warnIfNoOperation(scope: CommandScope, expectation: Expectation)
 
 /** Call after a claim has passed. Examines counters and latencies, which include what happened before the last fault. */
 export function warnIfCountedEarlier(scope: CommandScope, expectation: Expectation): void {
-  const { changes, chaos } = scope.run
+  const { changes } = scope.run.record
+  const { chaos } = scope.run.injected
   const change = changes.lastDisturbance
   // A lab cannot put a `mark` after a fault that chaos draws, but it can after its own.
   if (chaos !== null && change === changes.firstDisturbanceOf(chaos)) return

@@ -4,8 +4,10 @@ import type { Assumption } from '../../../cluster/health/limit-evidence.ts'
 import { FLICKER_NS } from '../../../events/health-intervals.ts'
 import { finalReadClients } from '../../../history/final-read-clients.ts'
 import type { Expectation } from '../../../language/command-ast.ts'
+import { HEALTH_STATES } from '../../../protocol/cluster-view.ts'
 import { isOwnOperation } from '../../../protocol/mode-commands.ts'
 import { DEFAULT_OPERATION_TIMEOUT_MS } from '../../../protocol/time.ts'
+import { periodsNeededByState, periodsNeededByTimeline } from '../../../verdict/assumed-health.ts'
 import { abortableDelay, type CommandScope, noteAddedWait } from '../../context/command-context.ts'
 import { activeTimers } from '../../run/active-faults.ts'
 import { mayAddWait } from '../../run/lab-timers.ts'
@@ -70,7 +72,7 @@ export async function testAssumedClaims({ run, session }: Scope, { restartsNodes
  */
 export function testTemporaryOutage({ run, session }: Scope): void {
   if (session.trialWrite !== null || session.assumedClaims.size === 0) return
-  const mayEnd = run.health.predicted.uncertain || activeTimers(run.timedFaults).length > 0
+  const mayEnd = run.health.predicted.uncertain || activeTimers(run.injected.timedFaults).length > 0
   if (!mayEnd) return
   const claims = testableClaims({ run, session }, false)
   if (claims.length === 0) return
@@ -104,16 +106,14 @@ async function tryWrite(run: Scope['run']): Promise<boolean> {
 function assumptionsOf({ run, session }: CommandScope, expectation: Expectation): readonly Assumption[] {
   const { claim, not } = expectation
   const { health } = run
-  if (claim.kind === 'comparison') {
-    const { operand, op } = claim
-    if (operand.kind !== 'ribbon') return []
-    const isShown = ({ fromNs, toNs }: Assumption): boolean => (toNs ?? run.clock.nowNs()) - Math.max(fromNs, session.markNs) >= FLICKER_NS
-    const isNeeded = ({ state }: Assumption): boolean => operand.states.includes(state) === ((op === '=') !== not)
-    return health.assumptions.filter((assumption) => !assumption.isConfirmed && isShown(assumption) && isNeeded(assumption))
+  if (claim.kind !== 'comparison') {
+    const states = HEALTH_STATES.filter((state) => holdsIn(expectation, state))
+    return periodsNeededByState(health.assumptions, states, health.seenState)
   }
-  const current = health.assumptions.at(-1)
-  if (current === undefined || current.toNs !== null || current.isConfirmed) return []
-  return holdsIn(expectation, current.state) && !holdsIn(expectation, health.seenState) ? [current] : []
+  const { operand, op } = claim
+  if (operand.kind !== 'ribbon' || health.assumptions.every(({ isConfirmed }) => isConfirmed)) return []
+  const timeline = { fromNs: session.markNs, toNs: run.clock.nowNs(), shortestNs: FLICKER_NS }
+  return periodsNeededByTimeline(health.assumptions, { states: operand.states, isDenial: (op === '=') === not }, timeline)
 }
 
 function mayProbeConfirm(scope: CommandScope, expectation: Expectation): boolean {

@@ -80,7 +80,7 @@ async function separatePeer(scope: FaultScope): Promise<void> {
 
 /** Only one node of a cluster is ever damaged, since the lab cannot tell when its data are repaired. */
 export async function damage({ run, random, victim, limits, inject }: FaultScope): Promise<void> {
-  const node = run.cluster.ids.find((id) => run.damaged.has(id)) ?? victim
+  const node = run.cluster.ids.find((id) => run.injected.damaged.has(id)) ?? victim
   if (!isNode(node) || !liveProcesses(run).includes(node)) return
   const { damagedFiles } = limits.profile
   const file = damagedFiles === undefined ? '' : ` file=${quote(damagedFiles)}`

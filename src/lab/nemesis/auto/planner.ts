@@ -40,14 +40,14 @@ export async function injectAutoFaults(runner: ChaosRunner, seed: string, option
   if (options.actions === undefined) return playEpisodes(runner, seed, options, null)
   // An action may end before the first episode, and counts only after this.
   announce(runner.run, limitsOf(runner.run, options), options)
-  runner.run.actions.failoverMs = Math.max(runner.run.actions.failoverMs, options.failoverMs ?? 0)
+  runner.run.record.actions.failoverMs = Math.max(runner.run.record.actions.failoverMs, options.failoverMs ?? 0)
   const actions = new ActionSchedule(runner, options.actions)
   await Promise.all([playEpisodes(runner, seed, options, actions), actions.play(seededRandom(`${seed}/actions`))])
 }
 
 async function playEpisodes(runner: ChaosRunner, seed: string, options: PlannerOptions, actions: ActionSchedule | null): Promise<void> {
   const { run, stopping } = runner
-  const firstSwarm = Math.abs(run.options.seed) + run.chaosStarts - 1
+  const firstSwarm = Math.abs(run.options.seed) + run.injected.chaosStarts - 1
   for (let count = 0; !stopping.aborted; count++) {
     // Each episode has its own random numbers, so that the timing of one does not change the choices of the next.
     const random = seededRandom(`${seed}/${count}`)
@@ -67,7 +67,7 @@ async function playEpisodes(runner: ChaosRunner, seed: string, options: PlannerO
     const swarm = turn.swarm.map((kind) => (kind === 'powercut' && options.whyNoPowerCut !== null ? 'kill' : kind))
     const plan = planEpisode(run, limits, { ...turn, swarm }, random)
     const changes = options.holdMs === undefined ? aimAtAction(plan, actions, random) : heldFault(run, options.holdMs, count)
-    if (limits.profile.isUserProtocol === true) run.backOffMs = Math.max(run.backOffMs, BACK_OFFS * (options.holdMs ?? 0))
+    if (limits.profile.isUserProtocol === true) run.injected.allowBackOff(BACK_OFFS * (options.holdMs ?? 0))
     await new Episode(runner, limits, { seed: `${seed}/${count}`, ...plan, ...changes }).play()
     // Two episodes in close succession would act as one fault that is too long.
     if (limits.profile.longestFaultMs !== undefined) await run.clock.delay(run.clock.nowMs() - beganMs, stopping)
@@ -151,7 +151,7 @@ function aimAtAction(plan: Omit<EpisodePlan, 'seed'>, actions: ActionSchedule | 
 /** Returns what `hold=` changes in an episode. The leaders take turns, or all nodes if none is known; a later series begins with the next. */
 function heldFault(run: Run, holdMs: number, index: number): Partial<EpisodePlan> {
   const leaders = leadersOf(run)
-  const victim = nodeInTurn(run, leaders.length > 0 ? leaders : run.cluster.ids, run.chaosStarts + index)
+  const victim = nodeInTurn(run, leaders.length > 0 ? leaders : run.cluster.ids, run.injected.chaosStarts + index)
   return { holdMs, victim, background: [], followUps: [] }
 }
 

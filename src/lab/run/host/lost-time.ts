@@ -18,7 +18,7 @@ export class LostTime {
 
   /** Returns null if no stall, and no failover after one, reaches into the period. */
   static of(run: Run, period: Span): LostTime | null {
-    const stalls = run.stalls.since(period.fromNs - effectTimeMs(run) * 1e6)
+    const stalls = run.record.stalls.since(period.fromNs - effectTimeMs(run) * 1e6)
     const relevant = stalls.filter((stall) => stall.time >= period.fromNs || mayCauseFailover(run, stall))
     return relevant.length === 0 ? null : new LostTime(run, relevant, period)
   }
@@ -48,7 +48,8 @@ export class LostTime {
 
 /** A stall must outlast the failure timeout. The slack of the lease often outlasts a short one, so an election must then have followed. */
 function mayCauseFailover(run: Run, stall: Stall): boolean {
-  const { mode, settings, stalls } = run
+  const { mode, settings } = run
+  const { stalls } = run.record
   const ms = stall.labMs
   if (ms < Math.min(PROBE_TIMEOUT_MS, mode.health.failureTimeoutMs?.(settings) ?? PROBE_TIMEOUT_MS)) return false
   return ms >= SIGNIFICANT_STALL_MS || stalls.hadElectionIn(failoverSpanOf(run, stall))

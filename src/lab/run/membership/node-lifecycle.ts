@@ -22,9 +22,9 @@ export async function addNode(run: RunPort, id: EndpointId): Promise<void> {
 /** Kills a node and removes it, with every fault that names it. Rejects if `Cluster.retire` does. */
 export async function retireNode(run: RunPort, id: EndpointId): Promise<void> {
   await run.cluster.retire(id)
-  run.undoStack.network.apply((plan) => plan.removeEndpoint(id))
+  run.injected.undoStack.network.apply((plan) => plan.removeEndpoint(id))
   run.plan.zones?.remove(id)
-  run.last = run.last.filter((other) => other !== id)
-  run.damaged.delete(id)
+  run.injected.noteTargets(run.injected.lastTargets.filter((other) => other !== id))
+  run.injected.damaged.delete(id)
   await run.applyNetwork({ kind: 'retired', nodes: [id], text: `${id} is gone` })
 }

@@ -83,7 +83,7 @@ export class RunSampler {
     this.#trafficMs = this.#throughputMs
     this.#verdicts = new VerdictSampler(run)
     this.#invariants = new InvariantSampler(
-      { settings: run.settings, mode: run.mode, damage: (id) => run.damaged.get(id) },
+      { settings: run.settings, mode: run.mode, damage: (id) => run.injected.damaged.get(id) },
       this.#verdicts.promisedLiveChecks,
     )
     this.#messages = new MessageSampler(run.network, run.events, run.mode)

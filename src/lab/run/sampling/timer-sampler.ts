@@ -9,7 +9,7 @@ export class TimerSampler {
   #timers: readonly FaultTimer[] = []
 
   /** Asks the faults only after a change, because a network fault answers by replaying all changes of the network. */
-  sample({ timedFaults, history }: RunPort, faults: readonly string[]): readonly FaultTimer[] {
+  sample({ injected: { timedFaults }, history }: RunPort, faults: readonly string[]): readonly FaultTimer[] {
     const state = [faults, history.recorder.faults().length, [...timedFaults].map(({ endNs }) => endNs)]
     if (this.#changes.ifChanged(state) !== null) this.#timers = activeTimers(timedFaults)
     return this.#timers

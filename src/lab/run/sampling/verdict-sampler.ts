@@ -22,7 +22,7 @@ const MAX_PROOF_LINES = 60
 /** Every later sample repeats the witness, so a longer one is left out. */
 const MAX_WITNESS_EVENTS = 200
 
-type SampledRun = Pick<RunPort, 'mode' | 'options' | 'checked' | 'timeline' | 'history'>
+type SampledRun = Pick<RunPort, 'mode' | 'options' | 'record' | 'history'>
 
 type Proof = Pick<VerdictRow, 'proof' | 'proofTableLines'>
 
@@ -67,7 +67,7 @@ export class VerdictSampler {
   /** Returns null if nothing has changed. */
   sample(): Extract<SampleEvent, { type: 'verdicts' }> | null {
     const required = this.#requiredChecks()
-    const names = new Set([...(this.#live === null ? [] : [LIVE_CHECK]), ...required, ...this.#run.checked.keys()])
+    const names = new Set([...(this.#live === null ? [] : [LIVE_CHECK]), ...required, ...this.#run.record.checked.keys()])
     const rows = [...names].map((check) => this.#rowOf(check, required.includes(check)))
     this.#claimsWholeHistory = rows.some(({ verdict, coverage }) => verdict === 'valid' && coverage === 'whole')
     return this.#changes.ifChanged({ type: 'verdicts', rows } as const)
@@ -81,7 +81,8 @@ export class VerdictSampler {
 
   /** Returns the checks that judge the operations so far. The live check stands for all checks of keys. */
   #requiredChecks(): readonly string[] {
-    const { mode, checked } = this.#run
+    const { mode } = this.#run
+    const { checked } = this.#run.record
     const ofHistory = finalChecksOf(mode).filter((check) => check !== INVARIANTS_CHECK && check !== READ_RECOVERS)
     const ofStates = liveChecksOf(mode).flatMap(({ name, appliesTo }) => (appliesTo === undefined || checked.has(name) ? name : []))
     const promised = ofHistory.length > 0 ? ofHistory : ofStates
@@ -91,7 +92,7 @@ export class VerdictSampler {
 
   #rowOf(check: string, isRequired: boolean): VerdictRow {
     const live = check === LIVE_CHECK ? this.#live : null
-    const latest = decisiveOf(live?.latest ?? null, this.#run.checked.get(check) ?? null)
+    const latest = decisiveOf(live?.latest ?? null, this.#run.record.checked.get(check) ?? null)
     const upToNs = latest?.atNs ?? 0
     const isWhole = (this.#operations.endNsFor(builtInCheckOf(this.#run.mode, check)) ?? -1) < upToNs
     const notPromised = this.#whyNotPromised(check, latest?.verdict)
@@ -132,7 +133,8 @@ export class VerdictSampler {
 
   async #explain(verdict: Verdict): Promise<Verdict> {
     if (verdict.verdict !== 'invalid') return verdict
-    const { options, timeline, history } = this.#run
+    const { options, history } = this.#run
+    const { timeline } = this.#run.record
     const { withResponsible } = await import('../checking/responsible-setting.ts')
     return withResponsible(verdict, LIVE_CHECK, { options, timeline, atNs: history.bytesUpToNs, faults: history.recorder.faults() })
   }

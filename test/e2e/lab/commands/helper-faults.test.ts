@@ -65,7 +65,7 @@ test("recover clears a helper's clock, disk and link faults", async () => {
 test('a bit flip keeps a helper from starting and is recorded as injected; after a wipe it starts empty', async () => {
   await must(lab, 'disk v0 flip')
   expect(await say(lab, 'restart v0')).toMatch(/^fail .*v0 .*damaged/)
-  expect(lab.run.damaged.get('v0')).toBe('disk flip')
+  expect(lab.run.injected.damaged.get('v0')).toBe('disk flip')
   expect(await say(lab, 'wipe v0')).toBe('ok wiped v0; the data are gone; restart starts it empty')
   await must(lab, 'restart v0')
   await counts(0, true)

@@ -22,7 +22,7 @@ test('a command queued for a node that has since left is refused in one line', a
   const before = lab.run.turns.runExclusive(['n5'], () => gate)
   const late = lab.do('restart n5')
   await new Promise(setImmediate)
-  await lab.run.members.send('remove', { node: 'n5', via: 'n1', timeoutMs: 10_000 })
+  await lab.run.membership.client.send('remove', { node: 'n5', via: 'n1', timeoutMs: 10_000 })
   await retireNode(lab.run, 'n5')
   open()
   await before
@@ -53,7 +53,7 @@ test('leave removes a dead node and warns of data loss; the suggested undo works
 test('a pending leave ends when the node is removed, and does not affect it after it rejoins', { tags: 'deep' }, async () => {
   await must(lab, 'partition n3 | rest')
   const leaving = lab.do('leave n3')
-  await eventually(() => expect(lab.run.leaving.isDraining('n3')).toBe(true))
+  await eventually(() => expect(lab.run.membership.leaving.isDraining('n3')).toBe(true))
   expect(await say(lab, 'remove n3')).toMatch(/^ok removed n3 without copying its data: .*; undo: join n3$/)
   expect(await leaving).toMatchObject({ status: 'ok', text: 'n3 was removed by another command while it was leaving' })
   await must(lab, 'heal', 'join n3', 'expect members = 5', 'expect members = 5 for 3s')

@@ -73,7 +73,7 @@ test.for(['sleep n1', 'disk n1 slow=5s'])('time does not wait for "%s", which is
   await must(lab, fault)
   expect(await lab.do('put city Oslo timeout=1s')).toMatchObject({ code: 'timeout' })
   await must(lab, 'recover')
-  const ofNode = significantStalls(lab.run.stalls.since(0)).filter(({ where }) => where === 'n1')
+  const ofNode = significantStalls(lab.run.record.stalls.since(0)).filter(({ where }) => where === 'n1')
   expect([lab.dilation.reachedFloor, ofNode]).toEqual([false, []])
 })
 

@@ -19,7 +19,7 @@ function sampled(mode: Mode) {
   let rows: readonly VerdictRow[] = []
   const checked = new Map<string, TimedVerdict>()
   const history = { path: '', bytes: 0, bytesUpToNs: 0, writtenEvents: () => ({ length: events }), recorder: { faults: () => [] } }
-  const run = { mode, checked, history, timeline: new RunTimeline({}), options: { mode, sync: 'always', bug: 'none' } }
+  const run = { mode, history, record: { checked, timeline: new RunTimeline({}) }, options: { mode, sync: 'always', bug: 'none' } }
   const check = async (): Promise<Verdict> => {
     nowMs += checkMs
     return live
