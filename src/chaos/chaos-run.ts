@@ -1,8 +1,10 @@
 /** Carries out a plan: the search in the simulator, and then short labs and rounds in turn. The command `run` plays each lab. */
+
 import { optionsFromSettings } from '../lab/run/options-from-settings.ts'
 import type { RunOptions } from '../lab/run/run-options.ts'
 import type { RunResult, SuiteResult } from '../report/result.ts'
 import type { LabPlayer, SuiteOutput } from '../runner/lab-player.ts'
+import type { SeedScope } from '../sim/runner/seed-scope.ts'
 import type { ChaosPlan } from './plan.ts'
 import { roundCommand, searchCommand } from './repeat-command.ts'
 import { followedBy, hunt, mayGoOn } from './rounds/hunt.ts'
@@ -10,7 +12,7 @@ import { type RoundSpec, roundAsGiven } from './rounds/round.ts'
 import { withNeededSettings } from './rounds/round-lab.ts'
 import { withOneTimeNotes, withRecoveryAdvice } from './rounds/round-recovery.ts'
 import type { RoundSeries } from './rounds/round-series.ts'
-import { withTimeoutNotes } from './rounds/timeout-note.ts'
+import { withTimeoutRemarks } from './rounds/timeout-note.ts'
 import type { ShortLabs } from './short-labs/short-labs.ts'
 
 type Amendment = (round: SuiteResult) => SuiteResult
@@ -21,8 +23,9 @@ export class ChaosRun {
   readonly #plan: ChaosPlan
   readonly #series: RoundSeries
   readonly #options: Omit<RunOptions, 'baseDir' | 'patience'>
-  #hasSearchJudged = false
-  #warnIfNothingJudged: Amendment = (round) => round
+  /** What the seeds of the search have tested. */
+  #searched: SeedScope = {}
+  #warnOfGaps: Amendment = (round) => round
 
   constructor(plan: ChaosPlan, series: RoundSeries) {
     this.#plan = plan
@@ -35,17 +38,17 @@ export class ChaosRun {
     const { runSearchSuite } = await import('./search/search-suite.ts')
     const { spec, concurrency: jobs, shard, patience, strict, baseDir, rounds } = this.#plan
     const { mode, checks, seed } = spec
-    const onJudged = (): void => {
-      this.#hasSearchJudged = true
+    const onSearched = (scope: SeedScope): void => {
+      this.#searched = scope
     }
     const request = { mode, options: this.#options, checks, seed, jobs, shard, patience, strict, baseDir, hasRounds: rounds > 0 }
-    return runSearchSuite({ ...request, reproduce: searchCommand(this.#plan), signal, onJudged, ...output })
+    return runSearchSuite({ ...request, reproduce: searchCommand(this.#plan), signal, onSearched, ...output })
   }
 
   async playLabs(player: LabPlayer): Promise<RunResult> {
     const { spec, hunt: huntTime, stopsAtViolation } = this.#plan
     const { timeouts } = this.#series
-    if (timeouts !== null && !this.#hasSearchJudged) this.#warnIfNothingJudged = await nothingJudgedWarner(spec, player.signal)
+    if (timeouts !== null) this.#warnOfGaps = await gapWarner(spec, this.#searched, player.signal)
     const shortLabs = await this.#shortLabs(player)
     let run = followedBy(player.empty, (await shortLabs?.playShare()) ?? player.empty)
     if (mayGoOn(run.suites, stopsAtViolation)) run = followedBy(run, await player.play(this.firstBatch))
@@ -53,13 +56,13 @@ export class ChaosRun {
       const isOver = (): boolean => player.signal.aborted || performance.now() >= huntTime.endMs
       run = await hunt(run, { isOver, playNext: () => this.#playNext(player, shortLabs), stopsAtViolation })
     }
-    if (timeouts !== null) run = withTimeoutNotes(run, roundAsGiven(spec), timeouts)
+    if (timeouts !== null) run = withTimeoutRemarks(run, roundAsGiven(spec), timeouts, this.#searched.longestFaultMs ?? 0)
     return shortLabs?.withCoverage(run) ?? run
   }
 
   /** Adds what only chaos knows to the result of a round. */
   amend(round: SuiteResult): SuiteResult {
-    return withOneTimeNotes(withRecoveryAdvice(this.#warnIfNothingJudged(round), this.#options), this.#plan.spec)
+    return withOneTimeNotes(withRecoveryAdvice(this.#warnOfGaps(round), this.#options), this.#plan.spec)
   }
 
   commandOf({ seed, simulated }: Pick<SuiteResult, 'seed' | 'simulated'>): string {
@@ -87,10 +90,9 @@ export class ChaosRun {
 }
 
 /** For the rounds of a user's protocol. Where the simulator cannot tell what the protocol judges, the rounds' checks decide. */
-async function nothingJudgedWarner(spec: RoundSpec, signal: AbortSignal): Promise<Amendment> {
-  const { findEvidence, withNothingJudged } = await import('./rounds/protocol-evidence.ts')
-  const evidence = await findEvidence(optionsFromSettings(spec.mode, withNeededSettings(spec)), signal)
-  if (evidence === 'some') return (round) => round
-  const ofProtocol = evidence === 'unknown' ? spec.mode.checks.map((check) => (typeof check === 'string' ? check : check.name)) : []
-  return (round) => withNothingJudged(round, [...spec.checks, ...ofProtocol])
+async function gapWarner(spec: RoundSpec, searched: SeedScope, signal: AbortSignal): Promise<Amendment> {
+  const { findEvidence, withGapWarnings } = await import('./rounds/protocol-evidence.ts')
+  const { gaps, isComplete } = await findEvidence(optionsFromSettings(spec.mode, withNeededSettings(spec)), searched, signal)
+  const ofProtocol = isComplete ? [] : spec.mode.checks.map((check) => (typeof check === 'string' ? check : check.name))
+  return (round) => withGapWarnings(round, gaps, [...spec.checks, ...ofProtocol])
 }

@@ -1,8 +1,8 @@
 /** Derives a search's bounds from the command-line flags, the protocol's `explore` and `faults` options, and the defaults. */
 
-import { isNode, nodeIds } from '../protocol/endpoint-ids.ts'
+import { isNode } from '../protocol/endpoint-ids.ts'
 import type { Request } from '../protocol/public/types.ts'
-import { type Program, roleOf } from '../user-protocol/resolved-definition.ts'
+import { type Program, takesRequests } from '../user-protocol/resolved-definition.ts'
 import { plural } from '../util/plural.ts'
 import type { BoundFlags } from './bound-flags.ts'
 import type { StartState } from './space/start-state.ts'
@@ -60,11 +60,6 @@ export function planSearches(program: Program, flags: BoundFlags, start?: Pick<S
 /** Whether every message arrives before any timer fires. */
 export function isReliable({ definition: { faults = {} } }: Program): boolean {
   return faults.loss === false && faults.partition === false && faults.pause === false
-}
-
-function takesRequests(program: Program, nodes: number): boolean {
-  const ids = 'kind' in (program.definition.client ?? {}) ? ['c1'] : nodeIds(nodes)
-  return Object.keys(program.operations).length > 0 && ids.some((id) => 'request' in (roleOf(program, id)?.handlers ?? {}))
 }
 
 export function describeBounds({ nodes, scripts, crashes, timers, depth, states }: Bounds): string {

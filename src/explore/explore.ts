@@ -10,7 +10,7 @@ import { exit } from '../util/exit-code-table.ts'
 import { plural } from '../util/plural.ts'
 import { type BoundFlags, MAX_BUDGET, MAX_CLIENTS, MAX_OPERATIONS } from './bound-flags.ts'
 import { type Bounds, describeBounds, isReliable, planSearches } from './bounds.ts'
-import { unexploredRules, warningsOf } from './output/explore-warnings.ts'
+import { incompleteWarning, leavesUntested, unansweredOperations, unexploredRules, warningsOf } from './output/explore-warnings.ts'
 import { drawDiagram } from './output/space-time-diagram.ts'
 import { describeSteps, numberTrace, wordsForSteps } from './output/trace-steps.ts'
 import { type Limits, runSearch, type SearchResult } from './run-search.ts'
@@ -45,10 +45,12 @@ export interface ExploreOutcome {
   readonly incomplete?: IncompleteSearch
   /** Set if the search ended without a violation, but tested too little. `code` does not include them. */
   readonly warnings?: readonly LabWarning[]
+  /** Whether the search has left rules, operations or traces untested, which seeds of the simulator must then test. */
+  readonly needsSeeds?: boolean
 }
 
 export interface IncompleteSearch {
-  /** `states` is the default number of states, which applies if the user gives no bound. `handler` is a limit within one step. */
+  /** `states` is the default number of states or steps, which applies if the user gives no bound. `handler` is a limit within one step. */
   readonly limit: 'states' | 'handler' | NonNullable<SearchResult['stoppedBy']>
   /** The number of steps up to which every search that ran has covered all traces. */
   readonly depth: number
@@ -148,27 +150,24 @@ export async function explore(request: ExploreRequest): Promise<ExploreOutcome> 
   for (const name of Object.keys(program.definition.sometimes ?? {}))
     say(results.every(({ search }) => search.unreached.has(name)) ? 'never' : 'reached', name)
   const stoppedBy = results.at(-1)?.stoppedBy ?? null
-  const depths = results.flatMap(({ search }) => (search.cuts.includes('states') ? [search.depth] : []))
-  if (depths.length > 0)
-    say(
-      'note',
-      `traces of more than ${Math.min(...depths)} steps were not all searched, so a bug that needs more steps may be missed. To search deeper, give a bound, such as --depth 30`,
-    )
-  const searched = depths.length === 0 ? 'within these bounds' : 'in the part that was searched'
-  const warnings = warningsOf(results.map(({ search }) => search))
-  if (stoppedBy === null && warnings.length > 0) say('ended', `no violation ${searched}`)
-  else if (stoppedBy === null) say('passed', `no violation ${searched}. Checked: ${checkedRules(program).join(', ')}`)
-  else
-    say(
-      'unknown',
-      `no violation so far, but the search is incomplete. Lower a bound${stoppedBy === 'signal' ? '' : `, or raise --${stoppedBy}`}`,
-    )
+  const searches = results.map(({ search }) => search)
+  const { explore: given = {} } = program.definition
+  const isDefaultCut = (cut: Cut): boolean => cut === 'states' || (cut === 'depth' && (flags.depth ?? given.depth) === undefined)
+  const depths = searches.flatMap(({ cuts, depth }) => (cuts.some(isDefaultCut) ? [depth] : []))
   if (stoppedBy !== null) {
-    const depth = Math.min(...depths, results.at(-1)?.search.depth ?? 0)
+    const advice = `Lower a bound${stoppedBy === 'signal' ? '' : `, or raise --${stoppedBy}`}`
+    say('unknown', `no violation so far, but the search is incomplete. ${advice}`)
+    const depth = Math.min(...depths, searches.at(-1)?.depth ?? 0)
     return { code: stoppedBy === 'signal' ? exit.interrupted : exit.unknown, failure: null, incomplete: { limit: stoppedBy, depth } }
   }
   const incomplete = depths.length > 0 ? ({ limit: 'states', depth: Math.min(...depths) } as const) : undefined
-  return { code: exit.passed, failure: null, ...(incomplete && { incomplete }), ...(warnings.length > 0 && { warnings }) }
+  const warnings = [...warningsOf(searches), ...(incomplete ? [incompleteWarning(incomplete.depth)] : [])]
+  const hasChosenOperations = (flags.operations ?? flags.clients ?? given.operations) !== undefined
+  const needsSeeds = start === undefined && (incomplete !== undefined || leavesUntested(program, searches, hasChosenOperations))
+  const searched = incomplete === undefined ? 'within these bounds' : 'in the part that was searched'
+  const label = needsSeeds || warnings.length > 0 ? 'ended' : 'passed'
+  say(label, `no violation ${searched}${warnings.length > 0 ? '' : `. Checked: ${checkedRules(program).join(', ')}`}`)
+  return { code: exit.passed, failure: null, needsSeeds, ...(incomplete && { incomplete }), ...(warnings.length > 0 && { warnings }) }
 }
 
 function lengthOf({ search }: SearchResult): number {
@@ -202,8 +201,7 @@ function describeEnd({ search, stoppedBy }: SearchResult, bounds: Bounds): strin
 function notesOf(program: Program, results: readonly SearchResult[]): string[] {
   const { definition, file } = program
   const skipped = unexploredRules(program)
-  const operations = results.flatMap(({ search }) => [...search.space.processes.wasAcknowledged])
-  const unanswered = [...new Set(operations.map(([f]) => f))].filter((f) => !operations.some(([other, isOk]) => other === f && isOk))
+  const unanswered = unansweredOperations(results.map(({ search }) => search))
   const clock =
     definition.faults?.clock === false
       ? 'the protocol reads the time, but all processes share one clock in this search, so bugs that need clock drift are not found'
@@ -227,8 +225,6 @@ function notesOf(program: Program, results: readonly SearchResult[]): string[] {
           `the search assumes that ${file.unproven} keeps no state between handlers, which was tested but not proved. If it does keep state, the result may be wrong`,
         ]
       : []),
-    ...(skipped.length > 0
-      ? [`this search does not check ${skipped.map((name) => `"${name}"`).join(', ')}. Use "splitbrain sim" for that`]
-      : []),
+    ...(skipped.length > 0 ? [`this search does not check ${skipped.map((name) => `"${name}"`).join(', ')}`] : []),
   ]
 }

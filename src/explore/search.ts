@@ -1,7 +1,7 @@
 /** Searches a protocol's global states breadth-first. The table of visited states is also the queue, as it fills in order of depth. */
 import { callExplained } from '../user-protocol/protocol-errors.ts'
 import type { Program } from '../user-protocol/resolved-definition.ts'
-import { judgesWorld } from '../user-protocol/rule-evidence.ts'
+import { evidenceOfWorld, type RuleEvidence } from '../user-protocol/rule-evidence.ts'
 import { evaluateRule } from '../user-protocol/rules-and-workload.ts'
 import type { Bounds } from './bounds.ts'
 import { MemoisedRule, Worlds } from './space/cached-rule-evaluation.ts'
@@ -48,7 +48,7 @@ export class Search {
   readonly #subsumes: (row: number) => boolean
   readonly #cuts = new Set<Cut>()
   #why: string | null = null
-  #hasJudgedState = false
+  readonly #judgedRules = new Set<string>()
   #row = 0
   #levelEnd = 1
   #level = 0
@@ -66,7 +66,7 @@ export class Search {
       name,
       new MemoisedRule(worlds, (world) => {
         this.#why = evaluateRule(name, rule, world)
-        this.#hasJudgedState ||= judgesWorld([rule], world)
+        if (!this.#judgedRules.has(name) && isSound(evidenceOfWorld(program, name, rule, world))) this.#judgedRules.add(name)
         return this.#why === null
       }),
     ])
@@ -91,7 +91,12 @@ export class Search {
 
   /** Whether a check, rule or assertion has had anything to judge. */
   get hasJudged(): boolean {
-    return this.#hasJudgedState || this.space.histories.hasJudged || this.space.processes.hasAsserted
+    return this.judgedRules.size > 0 || this.space.histories.hasJudged || this.space.processes.hasAsserted
+  }
+
+  /** The rules of `always` and `history` that have had something to judge. */
+  get judgedRules(): ReadonlySet<string> {
+    return this.#judgedRules.union(this.space.histories.judgedRules)
   }
 
   get cuts(): readonly Cut[] {
@@ -191,4 +196,8 @@ export class Search {
     }
     return trace.reverse()
   }
+}
+
+function isSound({ hasJudged, unknownEvents }: RuleEvidence): boolean {
+  return hasJudged && unknownEvents.length === 0
 }

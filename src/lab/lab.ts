@@ -287,6 +287,7 @@ export class Lab implements LabPort {
     if (run.failure !== null) return refused(`the lab stopped on an error: ${run.failure.message}`)
     // An `expect` may wait, and then says so itself.
     const staysIdle = isPassive(command) || command.effect === 'claim'
+    if (author === 'person' && !leavesClaimsTrue(command)) this.session.continuedWatches.stop()
     const takeUseBack = author === 'person' ? this.session.noteUsed(typedNameOf(command), staysIdle) : null
     const faults = run.history.recorder.faults().length
     const beganNs = run.clock.nowNs()
@@ -577,6 +578,13 @@ export class Lab implements LabPort {
 /** Returns the events from a run's start that every listener must get, although none was listening yet. */
 function announcementsOf(run: Run): LabEvent[] {
   return run.events.recent().filter((event) => event.isAnnouncement === true)
+}
+
+/** A check makes final reads, which may repair a replica. Before a `reset`, the watches run to their end. */
+function leavesClaimsTrue(command: ParsedCommand): boolean {
+  if (command.name === 'expect')
+    return command.expectation.claim.kind !== 'statement' || command.expectation.claim.statement.kind !== 'verdict'
+  return command.name === 'reset' || (command.name !== 'check' && hasEffect(command, 'wait', 'look'))
 }
 
 function interrupted({ text }: ParsedCommand): CommandOutcome {

@@ -58,6 +58,8 @@ export interface UserModule extends CompiledModule {
   readonly opaqueLine?: number | null
   /** The object literals whose `type` is the name of a special handler. `isSent` if one is the argument of `send` or `sendNow`. */
   readonly reservedTypes?: readonly { readonly type: string; readonly line: number; readonly isSent: boolean }[]
+  /** The first argument of each call of `emit`. Null stands for one that is computed. */
+  readonly emittedTypes?: readonly (string | null)[]
 }
 
 export type ImportKind = 'static' | 'require' | 'dynamic'

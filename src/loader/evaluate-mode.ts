@@ -62,11 +62,13 @@ export function evaluateMode(source: ModeSource, { write, note = () => {} }: Lis
       const byIncarnation: Program[] = []
       return { ...program, loadedAt: (start) => (byIncarnation[start] ??= start === 1 ? program : instantiate(owner, start)) }
     }
+    const emitted = Object.values(compiled.modules).flatMap(({ emittedTypes = [] }) => emittedTypes)
     const file: ProtocolFile = {
       unproven: instances.unproven ?? first.mutable,
       reservedTypes: Object.entries(compiled.modules).flatMap(([path, { reservedTypes = [] }]) =>
         reservedTypes.map(({ line, ...literal }) => ({ ...literal, place: `${basename(path)}:${line}` })),
       ),
+      emittedTypes: emitted.every((type) => type !== null) ? new Set(emitted) : null,
       instantiate: (owner) => instantiate(owner, 1),
       openRealm(sources) {
         if (instances instanceof Instances)

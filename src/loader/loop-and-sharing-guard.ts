@@ -150,7 +150,7 @@ function identity<T>(value: T): T {
 function explainFrozen(error: unknown): unknown {
   if (!types.isNativeError(error) || error.name !== 'TypeError' || !FROZEN.test(error.message)) return error
   const mistake = new ProtocolMistake(
-    `this code changes a read-only value, such as an object or array outside the node. ${KEEP_STATE_INSIDE}, or change a copy`,
+    `this code changes a read-only value, such as an object or array outside the node, or the state that a rule is shown. ${KEEP_STATE_INSIDE}, or change a copy, as toSorted() does`,
   )
   mistake.stack = String(error.stack).replace(String(error), () => String(mistake))
   return mistake

@@ -15,6 +15,7 @@ import {
   linkBlockAfterRepair,
   linkBlocksOf,
   linkBlockWithout,
+  linkBlockWithTwin,
   linksBetween,
   withLinkBlock,
 } from './link-blocking-faults.ts'
@@ -60,10 +61,19 @@ export class NetworkPlan {
     this.zones = zones
   }
 
-  /** Adds an endpoint, unless it is already known. An endpoint that is added during a partition can reach every side. */
+  /** Adds an endpoint, unless it is already known. It can reach every side of a partition, until `placeOnSideOf` gives it one. */
   addEndpoint(id: EndpointId): void {
     if (!this.#endpoints.includes(id)) this.#endpoints.push(id)
     this.zones?.add(id)
+  }
+
+  /** Blocks for a new node the links that the user's partition, cuts and holds block for `member`. */
+  placeOnSideOf(member: EndpointId, node: EndpointId): void {
+    const extend = (block: LinkBlock): LinkBlock => (block.owner === USER ? linkBlockWithTwin(block, member, node) : block)
+    this.#partition = this.#partition && extend(this.#partition)
+    this.#cuts = this.#cuts.map(extend)
+    this.#disconnections = this.#disconnections.map(extend)
+    this.#holds = this.#holds.map(extend)
   }
 
   /** Puts a helper process on its node's side of every partition and isolation that does not name the helper. */

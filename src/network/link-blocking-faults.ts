@@ -93,3 +93,17 @@ export function sidesWithout({ groups, separator }: FaultSides, id: EndpointId):
   const remaining = groups.map((group) => group.filter((item) => item !== id))
   return { groups: remaining.filter((group) => group.length > 0), separator }
 }
+
+/** Returns a fault that treats `twin` as it treats `member`. A fault that names `twin` already stays as it is. */
+export function linkBlockWithTwin(block: LinkBlock, member: EndpointId, twin: EndpointId): LinkBlock {
+  const { groups } = block.sides
+  if (groups.flat().includes(twin)) return block
+  const twinned = [...block.links].map((link) =>
+    link
+      .split('>')
+      .map((id) => (id === member ? twin : id))
+      .join('>'),
+  )
+  const sides = { ...block.sides, groups: groups.map((group) => (group.includes(member) ? [...group, twin] : group)) }
+  return { ...block, sides, links: block.links.union(new Set(twinned)) }
+}

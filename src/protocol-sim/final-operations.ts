@@ -7,6 +7,7 @@ import type { LastingFaults } from '../sim/liveness/lasting-faults.ts'
 import type { Scenario, StuckRequest } from '../sim/runner/scenario.ts'
 import { FRESH_CLIENT } from '../sim/sim-test.ts'
 import type { Program } from '../user-protocol/resolved-definition.ts'
+import { NodeRequests } from './each-node.ts'
 import {
   FIRST_TIMEOUT_US,
   type FinalPhase,
@@ -42,6 +43,7 @@ export class FinalOperations {
   readonly #program: Program
   readonly #requests: FinalRequests
   readonly #cluster: OperationsInFlight
+  readonly #limits: WaitLimits
   readonly #judgesEach: boolean
   readonly #judgesKeys: boolean
   readonly #judgesRefusals: boolean
@@ -56,6 +58,7 @@ export class FinalOperations {
     this.#program = program
     this.#requests = new FinalRequests(program, workload, scenario.seed + (scenario.finalDraw ?? 0), limits)
     this.#cluster = cluster
+    this.#limits = limits
     this.#judgesEach = scenario.livenessRules !== 1
     this.#judgesKeys = this.#judgesEach && scenario.livenessRules !== 2
     this.#judgesRefusals = this.#judgesKeys && scenario.livenessRules !== 3
@@ -136,6 +139,14 @@ export class FinalOperations {
     return this.#checkKeys(phase) ?? (this.#judgesRefusals ? this.#checkRefusals(phase, isNormal) : null)
   }
 
+  /** Returns why fewer than `wanted` of the nodes answer, or null. */
+  checkEachNode(phase: FinalPhase, nodes: readonly Id[], wanted: number): string | null {
+    const written = this.#requests.entries.length
+    const stalled = NodeRequests.of(this.#program, this.#requests, phase)?.check(nodes, wanted) ?? null
+    // The checks need a successful read after a write, and after a read that was only redirected.
+    return stalled ?? this.#checkReads(phase, this.#requests.readsOfKeysSince(written))
+  }
+
   #checkKeys(phase: FinalPhase): string | null {
     for (const f of Object.keys(this.#program.operations)) {
       if (mayWait(this.#program, f) || this.notServed.has(f)) continue
@@ -198,7 +209,8 @@ export class FinalOperations {
 
   /** An operation may have a timeout as long as a long fault and the time before it. */
   #settle(phase: FinalPhase): void {
-    const extraTimeoutUs = this.#judgesEach ? 2 * Math.max(DEFAULT_LONGEST_FAULT_US, longestFaultUs(this.#program)) : 0
+    const faultUs = Math.max(DEFAULT_LONGEST_FAULT_US, longestFaultUs(this.#program), this.#limits.extraFaultUs())
+    const extraTimeoutUs = this.#judgesEach ? 2 * faultUs : 0
     phase.settle(RECOVERY_US + extraTimeoutUs, 'after the last fault')
   }
 

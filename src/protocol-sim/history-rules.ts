@@ -8,7 +8,7 @@ import type { HistoryEntry, Rule } from '../protocol/public/types.ts'
 import { checkSimHistory, type HistoryCheckResult } from '../sim/invariants/history-checks.ts'
 import { Violation } from '../sim/invariants/invariant-checker.ts'
 import { isKeyValue, type Program } from '../user-protocol/resolved-definition.ts'
-import { evaluateRule } from '../user-protocol/rules-and-workload.ts'
+import { evaluateHistoryRule } from '../user-protocol/rules-and-workload.ts'
 import { wordedModeOf } from './prompt-words.ts'
 
 /**
@@ -32,7 +32,7 @@ export function checkHistory(
     throw new Violation(check, why, (known[length - 1]?.time ?? 0) / 1000, withOperationTexts(wordedModeOf(program), witness))
   }
   for (const [name, rule] of Object.entries(definition.history ?? {})) {
-    const why = evaluateRule(name, rule, entries)
+    const why = evaluateHistoryRule(name, rule, entries)
     if (why === null) continue
     // Find the shortest prefix of the history that fails with the same message. A rule meant for a whole run may fail on any prefix for
     // other reasons.
@@ -72,7 +72,7 @@ function complaintAt(name: string, rule: Rule<readonly HistoryEntry[]>, entries:
   const asPending = ({ code: _code, abandonedAt: _at, ...entry }: HistoryEntry): HistoryEntry => ({ ...entry, ...pending })
   const prefix = entries.filter(({ start }) => start < ms).map((entry) => (answeredAt(entry) > ms ? asPending(entry) : entry))
   try {
-    return evaluateRule(name, rule, prefix)
+    return evaluateHistoryRule(name, rule, prefix)
   } catch {
     // The rule was written for a complete history, so it may throw on a prefix. That does not count as a failure.
     return null

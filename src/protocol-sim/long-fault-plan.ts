@@ -17,6 +17,10 @@ const MAX_STEPS = 80_000
 /** Usually all clients block, since the later writes of a client that times out would overwrite the evidence. */
 const BLOCKING_CLIENT_COUNTS = [0, 1, Number.POSITIVE_INFINITY, Number.POSITIVE_INFINITY, Number.POSITIVE_INFINITY]
 const SECOND_ROUND_CHANCE = 0.3
+/** The extra fault lasts for this multiple of the longest timer, so that clients meet the timer's effect. */
+const EXTRA_LENGTH = 1.5
+/** The budget of the extra fault in every 24th seed: about ten seconds of processor time. */
+const MAX_EXTRA_STEPS = 1_000_000
 
 export function drawLongFaults(program: Program, seed: number, cluster: ObservedCluster): LongFaultPlan | null {
   const { time } = cluster
@@ -25,7 +29,8 @@ export function drawLongFaults(program: Program, seed: number, cluster: Observed
   const timersUs = time.longTimersUs(longestUs)
   // The user's own client can count its resends.
   const hasTicks = time.hasTimers || program.client === program.definition.client
-  const period = timersUs.length > 0 ? PERIODS.longTimer : time.hasReadClock ? PERIODS.clock : hasTicks ? PERIODS.shortTimer : null
+  const hasLongTimer = timersUs.length > 0 || (outlastsAllTimers(program) && time.longestTimerUs > longestUs)
+  const period = hasLongTimer ? PERIODS.longTimer : time.hasReadClock ? PERIODS.clock : hasTicks ? PERIODS.shortTimer : null
   if (kinds.length === 0 || period === null || (seed - FIRST_SEED) % period !== 0) return null
   const random = seededRandom(`${seed}/long faults`)
   const drawRound = (lengthUs: number): LongFaultRound => ({
@@ -36,9 +41,30 @@ export function drawLongFaults(program: Program, seed: number, cluster: Observed
     blockingClientCount: random.pick(BLOCKING_CLIENT_COUNTS),
   })
   // The longest fault also outlasts the timeouts that begin only when another one has fired, and those that no timer shows.
-  const rounds = [drawRound((seed - FIRST_SEED) % PERIODS.clock === 0 ? longestUs : drawLengthUs(random, timersUs, longestUs))]
+  const hasLongest = (seed - FIRST_SEED) % PERIODS.clock === 0
+  const rounds = [drawRound(hasLongest ? longestUs : drawLengthUs(random, timersUs, longestUs))]
   if (random.chance(SECOND_ROUND_CHANCE)) rounds.push(drawRound(drawLengthUs(random, timersUs, longestUs)))
-  return { rounds, random, stepCount: () => cluster.steps, maxSteps: MAX_STEPS * Math.max(1, longestUs / DEFAULT_LONGEST_FAULT_US) }
+  const maxSteps = MAX_STEPS * Math.max(1, longestUs / DEFAULT_LONGEST_FAULT_US)
+  const plan = { rounds, random, stepCount: () => cluster.steps, maxSteps }
+  if (!hasLongest || !outlastsAllTimers(program)) return plan
+  const drawExtraRound: LongFaultPlan['drawExtraRound'] = ({ longestUs: reachedUs, stepsPerUs }) => {
+    const timerUs = time.longestTimerUs
+    const lengthUs = extraLengthUs(timerUs)
+    const budget = (seed - FIRST_SEED) % PERIODS.shortTimer === 0 ? MAX_EXTRA_STEPS : MAX_STEPS
+    if (timerUs < reachedUs || stepsPerUs * lengthUs > budget) return null
+    time.extraFaultUs = lengthUs
+    return { round: drawRound(lengthUs), maxSteps: 2 * budget }
+  }
+  return { ...plan, drawExtraRound }
+}
+
+export function extraLengthUs(timerUs: number): number {
+  return Math.ceil(EXTRA_LENGTH * timerUs) + LONGEST_SHORT_FAULT_US
+}
+
+/** Whether the protocol leaves the length of its faults to the simulator. */
+export function outlastsAllTimers(program: Program): boolean {
+  return program.definition.faults?.longestMs === undefined && longFaultKinds(program).length > 0
 }
 
 export function drawGapUs(program: Program, timersUs: readonly number[], random: Random): number {

@@ -14,6 +14,7 @@ import type { Scenario } from '../sim/runner/scenario.ts'
 import type { OutgoingMessage, RunAccess } from '../sim/sim-test.ts'
 import { CycleWatch } from '../user-protocol/cycle-watch.ts'
 import { DurableState } from '../user-protocol/durable-state.ts'
+import { FrozenView, frozenCopy } from '../user-protocol/frozen-data.ts'
 import { GUARANTEE_PARTS, type GuaranteePart } from '../user-protocol/guarantees.ts'
 import { HONEST, lieSetting } from '../user-protocol/lies.ts'
 import { RoleMachine } from '../user-protocol/machine.ts'
@@ -93,6 +94,7 @@ export class ObservedCluster {
   readonly #program: Program
   #sendsToSelf: boolean
   readonly #processes = new Map<Id, ProcessView>()
+  readonly #frozen = new Map<Id, { readonly disk: FrozenView; readonly memory: FrozenView }>()
   readonly #unsynced = new Map<Id, UnsyncedStep[]>()
   readonly #handlerCounts = new Map<string, number>()
   readonly #unseen: Set<Situation>
@@ -131,7 +133,7 @@ export class ObservedCluster {
       nodes,
       settings: typedSettings(program, settings),
       processes: () => [...this.#processes.values()],
-      events: (type) => this.#events.of(type),
+      events: (type) => [...this.#events.of(type)],
     })
     this.checker = {
       ...createNoopChecker(),
@@ -352,7 +354,7 @@ export class ObservedCluster {
 
   #addToTrace(id: Id, emitted: EmittedEvent | null): void {
     const place = { incarnation: this.#incarnations.get(id) ?? 1, atMs: (this.#run?.now() ?? 0) / 1000 }
-    this.#trace.push({ emitted, traced: { ...(emitted ?? { type: 'crashed', from: id }), ...place } })
+    this.#trace.push({ emitted, traced: frozenCopy({ ...(emitted ?? { type: 'crashed', from: id }), ...place }) })
   }
 
   /** Records a step's events, and remembers the step while a crash can still undo it. Returns whether it wrote to the log. */
@@ -442,7 +444,24 @@ export class ObservedCluster {
   }
 
   #show({ id, up, disk, memory }: ObservedProcess): void {
-    this.#processes.set(id, this.#addClocks({ id, up, hasLied: this.#lies.has(id), disk, memory }))
+    const frozen = this.#frozen.getOrInsertComputed(id, () => ({ disk: new FrozenView(), memory: new FrozenView() }))
+    frozen.disk.show(disk)
+    frozen.memory.show(memory)
+    const hasLied = this.#lies.has(id)
+    const shown = this.#processes.get(id)
+    if (shown?.up === up && shown.hasLied === hasLied) return
+    const view = {
+      id,
+      up,
+      hasLied,
+      get disk(): object {
+        return frozen.disk.value
+      },
+      get memory(): object {
+        return frozen.memory.value
+      },
+    }
+    this.#processes.set(id, this.#addClocks(view))
   }
 }
 

@@ -26,10 +26,12 @@ export interface WaitLimits {
   idleTimes(): IdleTimes
   /** The handler calls of the run so far. */
   steps(): number
+  /** The length of a fault beyond the usual limit, or 0. */
+  extraFaultUs(): number
 }
 
 export function fixedLimits(baseUs: number): WaitLimits {
-  return { baseUs, idleTimes: () => NEVER_IDLE, steps: () => 0 }
+  return { baseUs, idleTimes: () => NEVER_IDLE, steps: () => 0, extraFaultUs: () => 0 }
 }
 
 export class RecoveryWait {

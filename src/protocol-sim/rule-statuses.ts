@@ -1,7 +1,9 @@
 /** Evaluates all rules of a protocol at one point of a simulated run, for the debugger. */
+
 import type { RuleStatus } from '../events/step-types.ts'
 import type { HistoryEntry, Rule } from '../protocol/public/types.ts'
 import { AFTER_RECOVERY } from '../sim/schedule/rule-statuses.ts'
+import { ownCopy } from '../user-protocol/frozen-data.ts'
 import { evaluateGuarantee, GUARANTEE_PARTS } from '../user-protocol/guarantees.ts'
 import type { Program } from '../user-protocol/resolved-definition.ts'
 import { evaluateRule } from '../user-protocol/rules-and-workload.ts'
@@ -44,7 +46,7 @@ export function evaluateRules(
   return [
     ...ofRules('always', always, cluster.world, true),
     ...ofGuarantees,
-    ...ofRules('history', definition.history ?? {}, history, true),
+    ...ofRules('history', definition.history ?? {}, ownCopy(history), true),
     ...ofRules('atEnd', atEnd, cluster.world, hasRecovered),
     ...ofSometimes,
   ]

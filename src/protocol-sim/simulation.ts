@@ -24,11 +24,12 @@ import { type SimResult, simulate } from '../sim/simulate.ts'
 import type { SimOverrides, Simulation } from '../sim/simulation.ts'
 import type { SimEndpoint } from '../sim/world/endpoint.ts'
 import { FAULT_FREE_NETWORK } from '../sim/world/network.ts'
+import { ownCopy } from '../user-protocol/frozen-data.ts'
 import { evaluateGuarantee, type GuaranteePart } from '../user-protocol/guarantees.ts'
 import { programOf } from '../user-protocol/mode.ts'
 import { isLimit, outsideVariable, ProtocolMistake } from '../user-protocol/protocol-errors.ts'
-import { hasObjectRole, ownInstance, type Program } from '../user-protocol/resolved-definition.ts'
-import { judgesHistory, judgesRun, judgesWorld } from '../user-protocol/rule-evidence.ts'
+import { hasObjectRole, ownInstance, type Program, takesRequests } from '../user-protocol/resolved-definition.ts'
+import { evidenceOfRun } from '../user-protocol/rule-evidence.ts'
 import { witnessOfRule } from '../user-protocol/rule-witness.ts'
 import { firstBrokenRule } from '../user-protocol/rules-and-workload.ts'
 import { fromWire } from '../user-protocol/wire-messages.ts'
@@ -37,12 +38,13 @@ import { plural } from '../util/plural.ts'
 import { calmScenario } from './calm-scenario.ts'
 import { configureSeed } from './configuration.ts'
 import { runScenario, type ScriptFailure } from './directed-script.ts'
+import { NodeRequests } from './each-node.ts'
 import { FinalOperations } from './final-operations.ts'
-import { FinalRequests, POLL_US } from './final-requests.ts'
+import { type FinalPhase, FinalRequests, POLL_US } from './final-requests.ts'
 import { checkHistory, hasCheck, uncheckedOperations } from './history-rules.ts'
 import { type ControlRun, lastsWithoutFaults } from './lasting-refusals.ts'
 import { drawLiarFaults } from './liars.ts'
-import { drawLongFaults } from './long-fault-plan.ts'
+import { drawLongFaults, outlastsAllTimers } from './long-fault-plan.ts'
 import { ObservedCluster, situationsOf, validVerdictSituation } from './observed-cluster.ts'
 import { mayWait, recoveryUs } from './operation-rules.ts'
 import { progressLimits } from './progress-limits.ts'
@@ -64,6 +66,7 @@ import { drawScriptedFaults } from './scripted-faults.ts'
 import { ProtocolSearch } from './search/guided-search.ts'
 import { ProtocolShrinkEngine } from './shrinking/shrink-engine.ts'
 import { drawTimedFaults } from './timed-fault-plan.ts'
+import { answeredUnsentOperations } from './unsent-operations.ts'
 import { CustomWorkload } from './workload.ts'
 
 /**
@@ -73,6 +76,9 @@ const WANTED_OK_OPS = 3
 const ANSWERS_AT_ALL = 'answers'
 /** The mean time between two faults of a control run. It is so long that none occurs. */
 const NO_FAULTS_US = 1e15
+
+/** For each mode, the answers of `#askControl`. */
+const controlAnswers = new WeakMap<MachineMode, Map<string, readonly unknown[]>>()
 
 export function simulationOf(mode: MachineMode, overrides: SimOverrides = {}): Simulation {
   const program = programOf(mode)
@@ -133,6 +139,7 @@ class CustomSimTest implements SimTest {
   readonly #control: ControlRun | null
   readonly #restoreBuiltIns: (() => string | null) | undefined
   readonly #waitLimits: WaitLimits
+  readonly #playsOneScenario: boolean
   #run: RunAccess | null = null
   #hasReadBacks = false
   #hasLongFaults = false
@@ -160,6 +167,7 @@ class CustomSimTest implements SimTest {
     this.#mode = mode
     this.#program = program
     this.#control = control
+    this.#playsOneScenario = overrides.scenario !== undefined
     this.#restoreBuiltIns = isControl ? undefined : program.file?.watchBuiltIns()
     const user = {
       ...overrides,
@@ -190,7 +198,12 @@ class CustomSimTest implements SimTest {
     this.#cluster = new ObservedCluster(mode, program, this.scenario, (client, result) => this.workload.onEnded(client, result))
     this.#cluster.refusalsAreMistakes = overrides.refusalsAreMistakes === true
     this.checker = this.#cluster.checker
-    this.#waitLimits = { baseUs: recoveryUs(program), idleTimes: () => this.#idleTimes(), steps: () => this.#cluster.steps }
+    this.#waitLimits = {
+      baseUs: recoveryUs(program),
+      idleTimes: () => this.#idleTimes(),
+      steps: () => this.#cluster.steps,
+      extraFaultUs: () => this.#cluster.time.extraFaultUs,
+    }
     this.#finalOperations = new FinalOperations(program, this.workload, this.#cluster, this.scenario, this.#waitLimits)
   }
 
@@ -309,6 +322,8 @@ class CustomSimTest implements SimTest {
 
   drawLongFaults(): LongFaultPlan | null {
     if (this.#control !== null) return null
+    // The timed faults of a calm seed may have been long already.
+    if (outlastsAllTimers(this.#program) && this.scenario.calm !== true) this.#cluster.time.requireTimers()
     const plan = this.#planLongFaults()
     this.#hasLongFaults = plan !== null
     return plan
@@ -347,19 +362,32 @@ class CustomSimTest implements SimTest {
   }
 
   /** That the requests end, as `recovers` and `progress` demand, says nothing about their results. */
-  hasJudged(): boolean {
-    const { definition } = this.#program
+  evidence(): SeedScope {
+    if (this.#control !== null) return {}
+    const program = this.#program
     const { entries } = this.workload
     const succeeded = new Set(entries.filter(({ outcome }) => outcome === 'ok').map(({ f }) => f))
-    const ofStates = [...Object.values(definition.always ?? {}), ...Object.values(definition.atEnd ?? {})]
-    return (
-      this.#control !== null ||
-      this.#cluster.hasAsserted ||
-      (this.#hasPassedChecks && [...succeeded].some((f) => hasCheck(this.#program, f))) ||
-      judgesWorld(ofStates, this.#cluster.world) ||
-      judgesHistory(definition, entries) ||
-      judgesRun(definition, this.#cluster.toRun(entries))
-    )
+    const rules = evidenceOfRun(program, this.#cluster.world, this.#cluster.toRun(entries))
+    const isChecked = this.#hasPassedChecks && [...succeeded].some((f) => hasCheck(program, f))
+    const hasJudged = this.#cluster.hasAsserted || isChecked || rules.some((rule) => rule.hasJudged)
+    const unknownEvents = rules.flatMap(({ name, unknownEvents: types }) => types.map((type) => ({ rule: name, type })))
+    const found = { hasJudged, ...(unknownEvents.length > 0 && { unknownEvents }) }
+    // One scenario need not use every rule and operation.
+    if (this.#playsOneScenario) return found
+    return {
+      ...found,
+      rulesNotJudged: rules.filter((rule) => !rule.hasJudged).map(({ name }) => name),
+      neverSucceeded: this.#withoutSuccess(succeeded),
+    }
+  }
+
+  #withoutSuccess(succeeded: ReadonlySet<string>): readonly string[] {
+    const program = this.#program
+    const { nodes } = this.scenario
+    const others = takesRequests(program, nodes.length) ? Object.keys(program.operations).filter((f) => !succeeded.has(f)) : []
+    if (others.length === 0 || program.definition.workload === undefined) return others
+    const answered = this.#askControl('unsent operations', (requests, phase) => answeredUnsentOperations(program, nodes, requests, phase))
+    return others.filter((f) => !answered.includes(f))
   }
 
   removeDeadline(client: EndpointId): void {
@@ -412,7 +440,34 @@ class CustomSimTest implements SimTest {
     const run = { seed, clients, setup, requests: this.workload.entries.length, lengthUs: phase.nowUs, runControl }
     this.#stalled =
       clients.length === 0 ? null : this.#finalOperations.checkEach(phase, (refusal) => lastsWithoutFaults(this.#mode, refusal, run))
+    this.#stalled ??= this.#checkEachNode(phase)
     return this.#stalled === null ? null : new Stall('recovers', this.#stalled)
+  }
+
+  /** A node that has lost its disk, or that lies, need not serve. */
+  #checkEachNode(phase: RecoveryPhase): string | null {
+    const { nodes, clients, livenessRules, wipes } = this.scenario
+    const hasLiars = this.#cluster.world.all().some(({ hasLied }) => hasLied)
+    if (livenessRules < 5 || clients.length === 0 || wipes !== 0 || hasLiars || nodes.length < 2) return null
+    const [wanted = 0] = this.#askControl('answering nodes', (requests, control) => [
+      NodeRequests.of(this.#program, requests, control)?.countAnswering(nodes) ?? 0,
+    ])
+    return wanted < 2 ? null : this.#finalOperations.checkEachNode(phase, nodes, wanted)
+  }
+
+  /** Returns what the script yields in a run without faults. Its seed is fixed, so that the answer holds for all seeds with this cluster. */
+  #askControl<T>(question: string, ask: (requests: FinalRequests, phase: FinalPhase) => Iterable<T>): readonly T[] {
+    const { nodes, settings, livenessRules } = this.scenario
+    const changes = { nodes, settings, livenessRules, network: FAULT_FREE_NETWORK, faultEveryUs: NO_FAULTS_US }
+    const answers = controlAnswers.getOrInsertComputed(this.#mode, () => new Map())
+    return answers.getOrInsertComputed(JSON.stringify([question, this.#run?.bug, nodes, settings]), () => {
+      const found: T[] = []
+      const script: ControlRun['script'] = (requests, phase) => {
+        for (const item of ask(requests, phase)) found.push(item)
+      }
+      this.#runControl({ hasLoad: false, script }, 1, changes)
+      return found
+    }) as readonly T[]
   }
 
   /** A timer that is too long for any fault to matter, such as the expiry of a cache, does not count. */
@@ -454,7 +509,7 @@ class CustomSimTest implements SimTest {
   /** Returns the first guarantee whose part is violated. The verdict `unknown` passes, since faults may leave nothing to check. */
   #brokenGuarantee(part: GuaranteePart): Violation | null {
     for (const [name, guarantee] of Object.entries(this.#program.definition.guarantees ?? {})) {
-      const judgement = evaluateGuarantee(name, guarantee, part, this.#cluster.toRun(this.workload.entries))
+      const judgement = guarantee[part] && evaluateGuarantee(name, guarantee, part, this.#cluster.toRun(ownCopy(this.workload.entries)))
       if (judgement?.verdict === 'invalid') return new (part === 'liveness' ? Stall : Violation)(name, judgement.why)
       if (judgement?.verdict === 'valid') reached(validVerdictSituation(name, part))
     }
@@ -470,11 +525,10 @@ class CustomSimTest implements SimTest {
     return { nodes, settings, livenessRules, clockSpreadMs, keys, network: FAULT_FREE_NETWORK, faultEveryUs: NO_FAULTS_US }
   }
 
-  #runControl(control: ControlRun): SimResult {
-    const { seed } = this.scenario
+  #runControl(control: ControlRun, seed = this.scenario.seed, changes = this.#controlChanges): SimResult {
     const { refusalsAreMistakes } = this.#cluster
     const drawTest: Simulation['drawTest'] = (mode) =>
-      new CustomSimTest(mode, this.#program, seed, this.#controlChanges, { refusalsAreMistakes }, control)
+      new CustomSimTest(mode, this.#program, seed, changes, { refusalsAreMistakes }, control)
     return simulate({
       mode: { ...this.#mode, situations: [], simulation: { drawTest } },
       seed,

@@ -9,9 +9,13 @@ import { RESEND_TIMER } from '../user-protocol/resend-timer.ts'
 const LONG_TIMER_US = 2 * SECOND
 /** Bounds the memory of code whose timers have random lengths. */
 const MAX_LENGTHS = 1000
+/** Code sets a longer timer than a day in order to switch it off, or to keep a process alive. */
+export const NEVER_MS = 86_400_000
 
 export class TimeUse {
   hasReadClock = false
+  /** The length of the fault that was planned to outlast the longest timer, or 0. */
+  extraFaultUs = 0
   /** The longest timer of each name. */
   readonly #longest = new Map<string, TimerLength>()
   /** The lengths of the long timers, rounded up to seconds. One name may stand for many timers of an object role. */
@@ -34,6 +38,15 @@ export class TimeUse {
   /** The timers of an object role that run at the same time are numbered, as `retry` and `retry-2` are. */
   timers(areNumbered: boolean): TimerLength[] {
     return [...this.#longest.values()].map((timer) => (areNumbered ? { ...timer, name: timer.name.replace(/-\d+$/, '') } : timer))
+  }
+
+  /** Marks the timers so far as those that some seed must outlast. A later, longer one may be a back-off, which grows with every fault. */
+  requireTimers(): void {
+    for (const [name, timer] of this.#longest) if (timer.ms <= NEVER_MS) this.#longest.set(name, { ...timer, isRequired: true })
+  }
+
+  get longestTimerUs(): number {
+    return Math.ceil(Math.max(0, ...this.#longest.values().map(({ ms }) => (ms <= NEVER_MS ? ms : 0))) * MS)
   }
 
   get hasTimers(): boolean {

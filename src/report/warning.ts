@@ -7,6 +7,14 @@ export type WarningCode =
    * `splitbrain check` only prints a report.
    */
   | 'nothing-judged'
+  /** A rule or guarantee of your protocol had nothing to judge in any run, or reads an event that the code never emits. */
+  | 'rule-never-judged'
+  /** An operation that your protocol declares succeeded in no run. */
+  | 'operation-never-succeeded'
+  /** No fault lasted longer than a timer of your protocol, and the protocol sets no [bound on its faults](docs/guides/simulator.md#long-faults). */
+  | 'timer-not-outlasted'
+  /** `explore` stopped at its default limit, and you have set no bound. */
+  | 'incomplete-search'
   /** A history file ends in the middle of an entry or of its list, and the missing part may have held a violation. */
   | 'truncated-history'
   /**
@@ -35,12 +43,8 @@ export type WarningCode =
 export type NoteCode =
   /** `sleep 2` pauses the node n2, whereas `wait 2s` waits for two seconds. */
   | 'sleep-number'
-  /** A node that joined during a partition or cut can reach both sides, until you repeat `partition` with the new node. */
-  | 'join-bridges-partition'
   /** `restart apps as=deployment` left the application running, because its `read` has `restart: false`. */
   | 'not-restarted'
-  /** A claim without `for` passed before the last change had its full effect. */
-  | 'not-watched'
   /** The lab failed, and the listed claims had delayed it: they held at once, but were watched until a change had its effect. */
   | 'added-waits'
   /** A command with `at` runs late, because the waits before it take longer. */
@@ -57,8 +61,6 @@ export type NoteCode =
   | 'alarming-log'
   /** A `.env` file cannot be read, so [its values are not masked](docs/guides/secrets.md), and may appear on the terminal. */
   | 'unmasked-file'
-  /** The faults of `chaos` may have been shorter than a timer of your protocol. */
-  | 'timer-not-outlasted'
   /** The faults of `chaos` may have been shorter than a timeout that it cannot see, such as one that your protocol computes from a clock. */
   | 'unseen-timeouts'
   /** A round of `chaos` did not recover within [the recovery time](docs/guides/checks.md#the-recovery-time). */

@@ -24,6 +24,7 @@ export async function awaitScheduledCommands(
 
 /** Collects the evidence that the recovery of the final checks would destroy. */
 export async function judgeUnderFaults(lab: Lab, signal: AbortSignal): Promise<void> {
+  await lab.session.continuedWatches.whenEnded(signal)
   // The recovery would end a violation that `always … within` is still timing.
   await lab.always.catchUp({ patient: true, until: signal })
   if (lab.session.isTest && !signal.aborted) await testAssumedClaims(lab, { restartsNodes: true })
@@ -73,9 +74,9 @@ export async function unreportedViolations(lab: Lab, labRun: LabRun, checks: rea
 }
 
 function takeRefutedClaims({ session }: Lab): CheckResult[] {
-  return session.refutedClaims.splice(0).map(({ text, line, assumption }) => {
+  return session.refutedClaims.splice(0).map(({ text, line, why: finding }) => {
     const claim = line === undefined ? 'this claim' : `the claim in line ${line}`
-    const why = `${claim} held only by the lab's prediction (${assumption.why}), but a write succeeded under the same faults`
+    const why = `${claim} ${finding}`
     return { name: `expect ${text}`, verdict: 'invalid', why, witness: [], operations: 0, open: 0, passed: false }
   })
 }

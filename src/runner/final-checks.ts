@@ -19,6 +19,7 @@ import { NOTHING_LOST } from '../models/id-workload.ts'
 import { ACTIONS_RECOVER, finalChecksOf, INVARIANTS_CHECK } from '../protocol/mode-checks.ts'
 import type { CheckResult } from '../report/result.ts'
 import { judgeCheck } from '../verdict/final-check.ts'
+import { excusesBug } from './bug-excuse.ts'
 import { resultsInTime } from './check-timeout.ts'
 import { checkTermination } from './recovery-liveness-check.ts'
 import { noteCluster } from './result-notes.ts'
@@ -75,7 +76,7 @@ export async function checkCluster(
     signal,
     onCheck,
     addedChecks: labRun.addedChecks ?? [],
-    hasExcusedBug: lab.run.options.bug !== 'none' && labRun.excusesBug !== false,
+    hasExcusedBug: excusesBug(lab.run.options, labRun),
     divergence: statedDivergenceOf(lab, commandsSinceReset(labRun)),
   }
   await observeLastFault(end)

@@ -10,6 +10,7 @@ import type { LabRun } from '../language/lab-file/lab-file-types.ts'
 import { fatalLineOf } from '../protocol/fatal-line.ts'
 import { namedVerdict } from '../report/caveats.ts'
 import type { HostLoss, Incident, NamedVerdict, Stall } from '../report/result.ts'
+import { excusesBug } from './bug-excuse.ts'
 
 /** Limit on recorded incidents, applied separately to explained and to unexplained ones. */
 const MAX_INCIDENTS = 100
@@ -25,17 +26,17 @@ export class IncidentCollector {
   /** Number of datagrams that the host dropped, by receiver. */
   readonly #lost = new Map<string, number>()
   readonly #amnesiac: boolean
-  readonly #excusesBug: boolean
+  readonly #labRun: LabRun
   readonly #nowNs: () => number
   #run: Run | null = null
 
   /** The clock `nowNs` must not restart at a `reset`, as a run's own clock does. */
-  constructor({ parts, excusesBug }: LabRun, nowNs: () => number) {
-    const steps = parts.flatMap((part) => (part.kind === 'lab' ? part.steps : []))
+  constructor(labRun: LabRun, nowNs: () => number) {
+    const steps = labRun.parts.flatMap((part) => (part.kind === 'lab' ? part.steps : []))
     this.#amnesiac = steps
       .flatMap(({ command }) => withNestedCommands(command))
       .some((command) => command.name === 'wipe' && command.amnesiac)
-    this.#excusesBug = excusesBug !== false
+    this.#labRun = labRun
     this.#nowNs = nowNs
   }
 
@@ -69,7 +70,7 @@ export class IncidentCollector {
     if (type === 'exit') this.#onExit(run, event)
     if (type === 'node') this.#onNodeEvent(run, event)
     if (type === 'host-loss') this.#addHostLoss(String(event.where), Number(event.datagrams))
-    if (type === 'finding') this.#addIncident({ kind: 'finding', text, explained: explainFinding(run, this.#excusesBug) })
+    if (type === 'finding') this.#addIncident({ kind: 'finding', text, explained: explainFinding(run, this.#labRun) })
   }
 
   #onNodeEvent(run: Run, event: LabEvent): void {
@@ -112,7 +113,7 @@ export class IncidentCollector {
    * nodes needs a deliberately buggy variant, or an older copy of their files.
    */
   #explainExit(run: Run, node: string, halted: boolean): string | null {
-    if (this.#excusesBug && run.options.bug !== 'none') return `the bug switched on for this run: ${run.options.bug}`
+    if (excusesBug(run.options, this.#labRun)) return `the bug switched on for this run: ${run.options.bug}`
     if (isSupervised(run, node)) return 'app-restart=always, which restarts the application'
     // A real server has no way to say that it halts on purpose, and an older copy breaks what our own protocols assume of a disk.
     const damage = run.injected.damaged.get(node) ?? null
@@ -129,8 +130,8 @@ function hasVerdict(verdict: unknown): verdict is Omit<NamedVerdict, 'name'> {
 }
 
 /** Returns the likely cause of an unexpected outage: a deliberate bug or changed settings, which the health prediction does not model. */
-function explainFinding({ options, record }: Run, excusesBug: boolean): string | null {
+function explainFinding({ options, record }: Run, labRun: LabRun): string | null {
   const changed = record.settingChanges
-  if (excusesBug && options.bug !== 'none') return `the bug switched on for this run: ${options.bug}`
+  if (excusesBug(options, labRun)) return `the bug switched on for this run: ${options.bug}`
   return changed.length === 0 ? null : `the lab set ${changed.map(({ name, value }) => `${name}=${value}`).join(' ')}`
 }

@@ -1,11 +1,13 @@
 /** Runs a schedule file as a regression test, with a result in the form of a lab's. */
+
 import { setImmediate as nextTask } from 'node:timers/promises'
 import type { LoadedSchedule } from '../modes/load-schedule.ts'
-import { warningsOfScope } from '../report/protocol-warnings.ts'
+import { warningsOfGaps } from '../report/protocol-warnings.ts'
 import type { CaseResult, RunEvent, SuiteResult } from '../report/result.ts'
 import { warningsOfFile } from '../report/warning.ts'
 import { formatDeparture, runRegressionTest } from '../sim/schedule/regression-test.ts'
 import { commandHint, shellQuote } from '../util/io/command-hint.ts'
+import { gapsOf } from '../verdict/protocol-evidence.ts'
 import { scheduleTitle } from './test-loader.ts'
 
 interface ScheduleTask {
@@ -39,7 +41,7 @@ export async function runScheduleSuite(
   }
   report({ type: 'case-end', mode: heading.mode, result: replay })
   const count = (type: string): number => run.run.history.filter((event) => event.type === type).length
-  const warnings = warningsOfFile(file, warningsOfScope(result))
+  const warnings = warningsOfFile(file, warningsOfGaps(gapsOf(result, 'part')))
   const suite: SuiteResult = {
     ...{ ...heading, nodes: run.test.scenario.nodes.length, seed: String(schedule.seed), settings: bug === 'none' ? {} : { bug } },
     ...{ cases: [replay], checks: [], verdicts: [], ribbon: [], stalls: [], incidents: [], hostLoss: [], folder: null, ms },

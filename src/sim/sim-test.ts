@@ -155,10 +155,10 @@ export interface SimTest extends Partial<ProcessViews> {
   /** What the run has left untested, given how long its longest fault lasted. That is null if it had no random faults. */
   scopeOf?(longestFaultUs: number | null): SeedScope
   /**
-   * Whether a check, rule or assertion had anything to judge. Call it at the end of a run without a violation. Absent in a core mode,
+   * What the checks, rules and assertions had to judge. Call it at the end of a run without a violation. Absent in a core mode,
    * whose invariants judge every step.
    */
-  hasJudged?(): boolean
+  evidence?(): SeedScope
   /** If absent, no fault outlasts the fault phase. */
   readonly progress?: ProgressCheck | undefined
   /** Takes the timeout from a client's operation. Absent if the mode's clients always keep theirs. */

@@ -136,7 +136,7 @@ function runSeed(options: SimOptions, isTraced: boolean, test: SimTest = drawTes
   if (violation !== undefined) outcome = { verdict: 'invalid' }
   else if (whyUndecided !== null) outcome = { verdict: 'unknown', whyUndecided }
   const hasRunToEnd = violation === undefined && refusal === null
-  const hasJudged = hasRunToEnd ? withPureGlobals(() => test.hasJudged?.()) : undefined
+  const evidence = hasRunToEnd ? withPureGlobals(() => test.evidence?.()) : undefined
   options.onFaults?.(run.faultActions)
   options.onHistory?.(run.history, violation?.witness ?? [])
   return {
@@ -146,7 +146,7 @@ function runSeed(options: SimOptions, isTraced: boolean, test: SimTest = drawTes
     ...(violation && { violation }),
     ...(refusal !== null && { refusal }),
     ...(notes.length > 0 && { notes }),
-    ...(test.scopeOf !== undefined && { scope: { ...test.scopeOf(run.longestFaultUs), ...(hasJudged !== undefined && { hasJudged }) } }),
+    ...(test.scopeOf !== undefined && { scope: { ...test.scopeOf(run.longestFaultUs), ...evidence } }),
     traceHash: trace.hash(),
     stats: run.stats(),
   }

@@ -273,10 +273,9 @@ const DEFINITION: Readonly<Record<keyof Definition | 'kind', Check>> = {
     settings: tableOf(text),
   }),
   recovers: (value, keys) =>
-    (isPlainObject(value) ? fields({ oldClients: flag, mustAnswer: allOrSome, mayWait: listOf(text), withinMs: upToAnHour }) : flag)(
-      value,
-      keys,
-    ),
+    (isPlainObject(value)
+      ? fields({ oldClients: flag, eachNode: flag, mustAnswer: allOrSome, mayWait: listOf(text), withinMs: upToAnHour })
+      : flag)(value, keys),
   progress: fields({ quorum, partialPartitions: flag, except: listOf(text), eachOperation: flag }, 'quorum'),
   probe: (value, keys) => (value === false ? undefined : request(value, keys)),
   answerCodes: listOf(text),

@@ -1,5 +1,5 @@
 /** A user's protocol definition with its defaults filled in. */
-import { isClient, isHelper, isNode, PROBE } from '../protocol/endpoint-ids.ts'
+import { isClient, isHelper, isNode, nodeIds, PROBE } from '../protocol/endpoint-ids.ts'
 import type { BugSpec, Definition, Id, OperationSpec, Role, SettingSpec } from '../protocol/public/types.ts'
 import { defaultClient } from './default-client.ts'
 import { checkDefinition } from './definition-check.ts'
@@ -39,6 +39,8 @@ export interface ProtocolFile {
   readonly unproven: string | null
   /** The object literals whose `type` no message may have. `isSent` if one is the argument of `send`. */
   readonly reservedTypes: readonly { readonly type: string; readonly place: string; readonly isSent: boolean }[]
+  /** The types of event that the user's files can emit. Null if one of them is computed. */
+  readonly emittedTypes: ReadonlySet<string> | null
   /** Runs the files and their packages anew. `owner` seeds the random numbers that packages draw as they load. */
   instantiate(owner: string): Program
   /** Runs the files and their packages in a new realm, for one incarnation of an object role. */
@@ -113,4 +115,9 @@ export function isClientId(id: Id): boolean {
 export function roleOf({ definition: { roles }, client }: Program, id: Id): Role | undefined {
   if (isClientId(id)) return client
   return Object.hasOwn(roles, id) ? roles[id] : isNode(id) ? roles.n : undefined
+}
+
+export function takesRequests(program: Program, nodes: number): boolean {
+  const ids = 'kind' in (program.definition.client ?? {}) ? ['c1'] : nodeIds(nodes)
+  return Object.keys(program.operations).length > 0 && ids.some((id) => 'request' in (roleOf(program, id)?.handlers ?? {}))
 }

@@ -1,61 +1,120 @@
 /** Tells whether a protocol's rules have anything to judge. A rule that is shown no data holds for a broken protocol too. */
-import type { Definition, HistoryEntry, Role, Rule, Run, World } from '../protocol/public/types.ts'
+
+import type { Guarantee, HistoryEntry, Role, Rule, Run, World } from '../protocol/public/types.ts'
 import { attempt } from '../util/attempt.ts'
-import { evaluateGuarantee, GUARANTEE_PARTS } from './guarantees.ts'
+import { ownCopy } from './frozen-data.ts'
+import { GUARANTEE_PARTS } from './guarantees.ts'
+import type { Program } from './resolved-definition.ts'
 
-/** Whether one of the rules reads a process or an event of this world. */
-export function judgesWorld(rules: readonly Rule<World>[], world: World): boolean {
-  return rules.some((rule) => readsData((onRead) => rule(watchedWorld(world, onRead))))
+/** The simulator adds this event to a trace. */
+const CRASH_EVENT = 'crashed'
+
+export interface RuleEvidence {
+  readonly name: string
+  readonly hasJudged: boolean
+  /** The types of event that the rule asked for, and that no line of the protocol emits. */
+  readonly unknownEvents: readonly string[]
 }
 
-/** Whether one of the `history` rules reads the history, and that has a successful operation. */
-export function judgesHistory({ history: rules = {} }: Definition, history: readonly HistoryEntry[]): boolean {
-  return Object.values(rules).some((rule) => readsData((onRead) => rule(watchedHistory(history, onRead))))
+/** What a rule's stand-ins report to, and ask for the events of a type that has none. */
+interface Watch {
+  onRead(): void
+  noEvents(types: readonly string[]): readonly never[]
 }
 
-/** Whether a part of a guarantee reads some data of the run, and then decides. */
-export function judgesRun({ guarantees = {} }: Definition, run: Run): boolean {
-  return Object.entries(guarantees).some(([name, guarantee]) =>
-    GUARANTEE_PARTS.some((part) => {
-      let isDecided = false
-      const hasRead = readsData((onRead) => {
-        isDecided = evaluateGuarantee(name, guarantee, part, watchedRun(run, onRead))?.verdict !== 'unknown'
-      })
-      return hasRead && isDecided
-    }),
-  )
+/** Evaluates a rule on watched data, and returns whether it holds; undefined if it does not decide. */
+type Trial = (watch: Watch) => boolean | undefined
+
+/** Returns the evidence of each rule and guarantee at the end of a run. */
+export function evidenceOfRun(program: Program, world: World, run: Run): RuleEvidence[] {
+  const { always = {}, atEnd = {}, history = {}, guarantees = {} } = program.definition
+  return [
+    ...[...Object.entries(always), ...Object.entries(atEnd)].map(([name, rule]) => evidenceOfWorld(program, name, rule, world)),
+    ...Object.entries(history).map(([name, rule]) => ({ name, hasJudged: judgesHistory(rule, run.history), unknownEvents: [] })),
+    ...Object.entries(guarantees).map(([name, guarantee]) => evidenceOfGuarantee(program, name, guarantee, run)),
+  ]
 }
 
-/** An error of the rule is ignored, since the run's own evaluation of that rule reports it. */
-function readsData(evaluate: (onRead: () => void) => unknown): boolean {
+export function evidenceOfWorld(program: Program, name: string, rule: Rule<World>, world: World): RuleEvidence {
+  return { name, ...evidenceOf(program, (watch) => rule(watchedWorld(world, watch.onRead, watch.noEvents)) === true) }
+}
+
+/** Whether the rule reads a successful operation. An error of the rule is ignored, since the run's own evaluation of it reports that. */
+export function judgesHistory(rule: Rule<readonly HistoryEntry[]>, history: readonly HistoryEntry[]): boolean {
   let hasRead = false
-  attempt(() =>
-    evaluate(() => {
-      hasRead = true
-    }),
-  )
+  const onRead = (): void => {
+    hasRead = true
+  }
+  attempt(() => rule(watchedHistory(history, onRead)))
   return hasRead
 }
 
-/** Returns a world that calls `onRead` whenever it hands out a process or an event. */
-export function watchedWorld(world: World, onRead: () => void): World {
-  return {
-    ...world,
-    all: (role?: Role) => reportIfAny(role === undefined ? world.all() : world.all(role), onRead) as never[],
-    events: (type) => reportIfAny(world.events(type), onRead),
+function evidenceOfGuarantee(program: Program, name: string, guarantee: Guarantee, run: Run): RuleEvidence {
+  const parts = GUARANTEE_PARTS.flatMap((part) => guarantee[part] ?? [])
+  const found = parts.map((judge) =>
+    evidenceOf(program, (watch) => {
+      const verdict = judge(watchedRun(run, watch))
+      if (typeof verdict !== 'object') return verdict === true
+      return 'valid' in verdict ? true : undefined
+    }),
+  )
+  return { name, hasJudged: found.some(({ hasJudged }) => hasJudged), unknownEvents: found.flatMap(({ unknownEvents }) => unknownEvents) }
+}
+
+function evidenceOf(program: Program, trial: Trial): Omit<RuleEvidence, 'name'> {
+  let hasRead = false
+  let holds: boolean | undefined
+  const absent = new Set<string>()
+  const watch: Watch = {
+    onRead() {
+      hasRead = true
+    },
+    noEvents(types) {
+      for (const type of types) absent.add(type)
+      return []
+    },
+  }
+  attempt(() => {
+    holds = trial(watch)
+  })
+  const unknownEvents = [...absent].filter((type) => type !== CRASH_EVENT && program.file?.emittedTypes?.has(type) === false)
+  const hasJudged = holds !== undefined && (hasRead || (unknownEvents.length < absent.size && forbidsEvents(trial)))
+  return { hasJudged, unknownEvents }
+}
+
+/**
+ * Whether a rule that has met no event fails as soon as there is one, so that their absence is what it judges. The list that it gets has
+ * the length 1, but nothing to iterate over. A rule about the fields of events therefore still holds.
+ */
+function forbidsEvents(trial: Trial): boolean {
+  const noEvents = (): never[] => Object.assign(new Array<never>(1), { [Symbol.iterator]: () => [].values() })
+  try {
+    return trial({ onRead() {}, noEvents }) === false
+  } catch {
+    // The rule has tried to name the first event.
+    return true
   }
 }
 
-function watchedRun({ history, world, trace }: Run, onRead: () => void): Run {
+/** Returns a world that calls `onRead` whenever it hands out a process or an event. */
+export function watchedWorld(world: World, onRead: () => void, noEvents: Watch['noEvents'] = () => []): World {
+  return {
+    ...world,
+    all: (role?: Role) => (reportIfAny(role === undefined ? world.all() : world.all(role), onRead) ?? []) as never[],
+    events: (type) => reportIfAny(world.events(type), onRead) ?? noEvents([type]),
+  }
+}
+
+function watchedRun({ history, world, trace }: Run, { onRead, noEvents }: Watch): Run {
   return {
     history: watchedHistory(history, onRead),
-    world: watchedWorld(world, onRead),
-    trace: (...types) => reportIfAny(trace(...types), onRead),
+    world: watchedWorld(world, onRead, noEvents),
+    trace: (...types) => reportIfAny(trace(...types), onRead) ?? noEvents(types),
   }
 }
 
 function watchedHistory(history: readonly HistoryEntry[], onRead: () => void): readonly HistoryEntry[] {
-  return history.map((entry) => watchedEntry(entry, onRead))
+  return history.map((entry) => watchedEntry(ownCopy(entry), onRead))
 }
 
 /** Returns a copy of the entry that calls `onRead` whenever a field of a successful operation is read. */
@@ -71,7 +130,8 @@ export function watchedEntry(entry: HistoryEntry, onRead: () => void): HistoryEn
   return Object.defineProperties({}, Object.fromEntries(fields)) as HistoryEntry
 }
 
-function reportIfAny<Item>(items: readonly Item[], onRead: () => void): readonly Item[] {
-  if (items.length > 0) onRead()
+function reportIfAny<Item>(items: readonly Item[], onRead: () => void): readonly Item[] | null {
+  if (items.length === 0) return null
+  onRead()
   return items
 }

@@ -4,7 +4,7 @@ import type { Definition, Run, World } from '../protocol/public/types.ts'
 import type { RuleWitness } from '../protocol/rule-witness.ts'
 import { childPath } from '../util/field-path.ts'
 import { evaluateGuarantee, GUARANTEE_PARTS } from './guarantees.ts'
-import { evaluateRule, type ObservedProcess } from './rules-and-workload.ts'
+import { evaluateHistoryRule, evaluateRule, type ObservedProcess } from './rules-and-workload.ts'
 
 /** The limit on evaluations of the rule. When it is reached, the witness is larger than it need be. */
 const MAX_EVALUATIONS = 1_000
@@ -60,7 +60,7 @@ function complaintOf({ always, atEnd, history, guarantees }: Definition, name: s
   const [ofWorld, ofHistory, guarantee] = [always?.[name] ?? atEnd?.[name], history?.[name], guarantees?.[name]]
   try {
     if (ofWorld !== undefined) return evaluateRule(name, ofWorld, run.world)
-    if (ofHistory !== undefined) return evaluateRule(name, ofHistory, run.history)
+    if (ofHistory !== undefined) return evaluateHistoryRule(name, ofHistory, run.history)
     for (const part of GUARANTEE_PARTS) {
       const judgement = guarantee && evaluateGuarantee(name, guarantee, part, run)
       if (judgement?.verdict === 'invalid') return judgement.why

@@ -4,9 +4,10 @@
  */
 
 import { argumentsOf, type TypedArgumentKind } from '../protocol/mode-commands.ts'
-import type { Data, Definition, EmittedEvent, Id, Request, Role, Rule, Settings, World } from '../protocol/public/types.ts'
+import type { Data, Definition, EmittedEvent, HistoryEntry, Id, Request, Role, Rule, Settings, World } from '../protocol/public/types.ts'
 import { NO_REASON } from '../protocol/rule-reason.ts'
 import type { Signatures } from '../protocol/signatures.ts'
+import { frozenCopy, ownCopy } from './frozen-data.ts'
 import { verifySignature } from './handler-signatures.ts'
 import { copyJson } from './plain-data.ts'
 import type { Clocks } from './process-clocks.ts'
@@ -63,7 +64,7 @@ export class EmittedEvents {
     if (this.#seen.has(text)) return false
     this.#seen.add(text)
     const events = this.#byType.getOrInsert(event.type, [])
-    events.push(event)
+    events.push(frozenCopy(event))
     return true
   }
 
@@ -89,6 +90,11 @@ export function evaluateRule<T>(name: string, rule: Rule<T>, subject: T): string
   if (typeof result === 'string') return result
   const given = describeReturned(result)
   throw new ProtocolMistake(`the rule "${name}" returned ${given}. Return true if it holds, and otherwise false or an error message`)
+}
+
+/** Like `evaluateRule`. The rule gets a copy, so that it cannot change what another rule sees. */
+export function evaluateHistoryRule(name: string, rule: Rule<readonly HistoryEntry[]>, history: readonly HistoryEntry[]): string | null {
+  return evaluateRule(name, rule, ownCopy(history))
 }
 
 export function firstBrokenRule<T>(rules: Readonly<Record<string, Rule<T>>> | undefined, subject: T): BrokenRule | null {
@@ -126,7 +132,12 @@ export function drawRequest(program: Program, context: WorkloadContext, defaults
   throw new ProtocolMistake(`workload() returned ${JSON.stringify(request)}. Return { f, key, value }, where f is one of ${known}`)
 }
 
-function drawDefaultRequest({ operations }: Program, context: WorkloadContext, defaults: DefaultWorkload): Request {
+/** Draws a request of this operation, with arguments that the protocol's `workload` has no say in. */
+export function drawRequestOf(program: Program, f: string, context: WorkloadContext, defaults: DefaultWorkload = {}): Request {
+  return drawDefaultRequest({ operations: { [f]: program.operations[f] ?? {} } }, context, defaults)
+}
+
+function drawDefaultRequest({ operations }: Pick<Program, 'operations'>, context: WorkloadContext, defaults: DefaultWorkload): Request {
   const { unique, random } = context
   const names = Object.keys(operations)
   // Pick `get` twice as often if there are at least two other operations, because only reads reveal what went wrong.

@@ -46,7 +46,7 @@ function saved(given: readonly Given[], end?: Partial<SessionEnd>): string[] {
     speed: 1,
     seen: CALM,
     violations: [],
-    unjudgedChecks: [],
+    idleChecks: [],
     stateChecks: [],
   }
   const session = { title: 'T', mode: 'raft', nodes: 5, seed: '1', settings: [], transcript, ...(end && { end: { ...calmEnd, ...end } }) }

@@ -102,11 +102,11 @@ describe('long faults', () => {
     expect((await seeds(failover(15_000, faults), 12)).broken).toContain('one primary')
   })
 
-  test('leave a longer timer alone and name it, until the length is raised', async () => {
-    const { broken, scope } = await seeds(failover(200_000), 24)
-    expect(broken).toEqual([])
-    expect(scope).toEqual({ hasJudged: true, longestFaultMs: 125_000, timersNotOutlasted: [{ name: 'silence', ms: 200_000, node: 'n2' }] })
-    expect((await seeds(failover(200_000, { longestMs: 300_000 }), 24)).broken).toContain('one primary')
+  test('outlast a longer timer too, unless the protocol sets a bound', async () => {
+    expect((await seeds(failover(200_000), 24)).broken).toContain('one primary')
+    const { broken, scope } = await seeds(failover(200_000, { longestMs: 125_000 }), 24)
+    expect([broken, scope.longestFaultMs]).toEqual([[], 125_000])
+    expect(scope.timersNotOutlasted).toEqual([{ name: 'silence', ms: 200_000, node: 'n2' }])
   })
 
   test.each([
@@ -234,7 +234,7 @@ describe('the fault model', () => {
 
   test('bounds the guided search', async () => {
     expect(await searchFinds(failover(100_000))).toBe(true)
-    expect(await searchFinds(failover(200_000))).toBe(false)
+    expect(await searchFinds(failover(200_000, { longestMs: 125_000 }))).toBe(false)
     expect(await searchFinds(failover(15_000, { longestMs: 10_000 }))).toBe(false)
   })
 

@@ -4,6 +4,7 @@ import type { RunOptions } from '../../lab/run/run-options.ts'
 import { withSimulation } from '../../modes/load-simulation.ts'
 import { assert } from '../../protocol/assert.ts'
 import { MS } from '../../protocol/time.ts'
+import { extraLengthUs, outlastsAllTimers } from '../../protocol-sim/long-fault-plan.ts'
 import { longestFaultUs } from '../../protocol-sim/scenario.ts'
 import { clusterOf } from '../../protocol-sim/simulation.ts'
 import type { TimeUse } from '../../protocol-sim/time-use.ts'
@@ -39,10 +40,13 @@ export async function findTimeouts(options: ProtocolOptions): Promise<ProtocolTi
   const seeds = SEEDS.filter((seed) => drawSimTest(simulated, seed).scenario.directed === undefined).slice(0, RUNS)
   const results = seeds.map((seed) => simulate({ mode: watched, seed, bug, rowsOnDemand: true, repeatsOnlyFailure: true }))
   const { long = true } = program.definition.faults ?? {}
+  const timerUs = outlastsAllTimers(program) ? Math.max(0, ...uses.map((use) => use.longestTimerUs)) : 0
+  const usualUs = longestFaultUs(program)
+  const limitUs = timerUs < usualUs ? usualUs : extraLengthUs(timerUs)
   return {
     timers: uses.flatMap((use) => use.timers(hasObjectRole(program.definition))).sort((a, b) => b.ms - a.ms),
     readsClock: uses.some(({ hasReadClock }) => hasReadClock),
     isRefused: results.every(({ refusal }) => refusal !== undefined),
-    limitMs: long ? longestFaultUs(program) / MS : 0,
+    limitMs: long ? Math.ceil(limitUs / MS) : 0,
   }
 }

@@ -4,12 +4,13 @@ import { withSimulation } from '../../modes/load-simulation.ts'
 import type { Mode } from '../../protocol/mode.ts'
 import { formatReportDuration } from '../../report/formats/reporter-phrases.ts'
 import { describeSearch, findingCommandLines } from '../../report/formats/search-phrases.ts'
-import { warningsOfScope } from '../../report/protocol-warnings.ts'
+import { warningsOfGaps } from '../../report/protocol-warnings.ts'
 import type { CaseResult, SearchCoverage, SuiteResult } from '../../report/result.ts'
 import { replayCommandLine, subjectCommandLine } from '../../sim/cli/replay-command-line.ts'
 import { formatUnknownShare, simExitCode } from '../../sim/cli/sim-command.ts'
 import { describeFailure, explainRule } from '../../sim/invariants/rule-meanings.ts'
 import { formatRefusals } from '../../sim/runner/seed-remarks.ts'
+import type { SeedScope } from '../../sim/runner/seed-scope.ts'
 import { formatScope } from '../../sim/runner/seed-scope.ts'
 import { type SeedRangeSummary, summarizeSeeds } from '../../sim/runner/seed-worker-pool.ts'
 import type { Finding } from '../../sim/search/search-types.ts'
@@ -18,6 +19,7 @@ import type { CiSlice } from '../../util/ci-slice.ts'
 import { exit } from '../../util/exit-code-table.ts'
 import { LinkedAbortSignal } from '../../util/io/linked-abort-signal.ts'
 import { plural } from '../../util/plural.ts'
+import { gapsOf } from '../../verdict/protocol-evidence.ts'
 import { BUG_REPORT_FILE } from '../minimise/report/report-text.ts'
 import { type ChosenOptions, formatKeptSettings, keptSettingsOf, type SearchSubject, searchSubjectOf } from './kept-settings.ts'
 import { reportFinding } from './search-finding.ts'
@@ -43,8 +45,8 @@ export interface SearchRequest {
   readonly patience: number
   readonly strict: boolean | undefined
   readonly hasRounds: boolean
-  /** Called if a check, rule or assertion had something to judge in the search. */
-  onJudged(): void
+  /** Gets what the seeds have tested, if none has failed. */
+  onSearched(scope: SeedScope): void
   readonly baseDir: string
   /** The command that repeats this search. */
   readonly reproduce: string
@@ -141,14 +143,16 @@ function suiteWithoutFinding(
   summary: SeedRangeSummary,
   guided: GuidedShare | null,
 ): SuiteResult {
-  const { strict = true, hasRounds, onJudged, print } = request
+  const { strict = true, hasRounds, onSearched, print } = request
   const undecided = whyUndecided(summary, guided?.counts.undecided.length ?? 0)
   if (undecided !== null && !hasRounds) return undecidedSuite(request, counted, undecided)
   const scoped = { ...counted, outOfScope: [...(counted.outOfScope ?? []), ...(undecided === null ? [] : [undecided])] }
   if (summary.valid === 0) return skippedSuite(scoped, `the search, since ${undecided}`)
-  const warnings = warningsOfScope(summary.remarks)
-  if (warnings.length === 0) onJudged()
-  if (warnings.length > 0 && hasRounds) return skippedSuite(scoped, 'the search, since no check, rule or assertion judged its seeds')
+  onSearched(summary.remarks)
+  // The rounds get the warnings, since they may test what the search has not.
+  const warnings = hasRounds ? [] : warningsOfGaps(gapsOf(summary.remarks, request.shard === undefined ? 'sample' : 'part'))
+  if (summary.remarks.hasJudged === false && hasRounds)
+    return skippedSuite(scoped, 'the search, since no check, rule or assertion judged its seeds')
   const coverage = describeSearch(counted, counted.search)
   print([`  ✓ ${HEADING}  ${formatReportDuration(summary.seconds * 1000)}`, `  no rule is broken in ${coverage}`])
   return withCase({ ...scoped, ...(warnings.length > 0 && { warnings }), ...(strict && { strict }) }, 'passed', null)

@@ -77,25 +77,12 @@ function checkElements(operations: readonly HistoryOperation[], elements: readon
   return valid(`${plural(dequeued.length, 'element')} dequeued, each as often as it was enqueued`)
 }
 
-/** The words of errors such as `:exhausted`, `queue.Empty`, `no more messages` and `java.util.NoSuchElementException`. */
-const EMPTY_QUEUE_PHRASE =
-  /\b(?:empty|exhausted|drained|nothing|none|nil|null|no (?:such |more )?(?:message|element|item|job|task|value)s?|no more$)\b/
-const OTHER_WORDS =
-  /\b(?:the|a|an|is|was|are|to|in|on|from|there|left|found|available|ready|queue|dequeue|deque|pop|take|get|list|error|exception|java|util|redis|n\d+)\b/g
+/** The errors that mean an empty queue: none, Jepsen's keywords, and the exceptions of Python and Java. Any other may be about something else. */
+const EMPTY_QUEUE_ERRORS = /^(?::?empty|:?exhausted|queue\.Empty|(?:java\.util\.)?NoSuchElementException|)$/i
 
 /** Whether a dequeue returned nothing or failed because the queue was empty. */
 export function foundQueueEmpty({ outcome, completion }: HistoryOperation): boolean {
-  return outcome === 'fail' ? saysQueueIsEmpty(completion?.error ?? '') : outcome === 'ok' && completion?.value == null
-}
-
-/** An error with any other word may be about something else, as `connection pool is empty` is. */
-function saysQueueIsEmpty(error: string): boolean {
-  const words = error
-    .replace(/([a-z])([A-Z])/g, '$1 $2')
-    .toLowerCase()
-    .replace(/[^\p{L}\d]+/gu, ' ')
-    .trim()
-  return words === '' || (EMPTY_QUEUE_PHRASE.test(words) && words.replace(EMPTY_QUEUE_PHRASE, '').replace(OTHER_WORDS, '').trim() === '')
+  return outcome === 'fail' ? EMPTY_QUEUE_ERRORS.test(completion?.error ?? '') : outcome === 'ok' && completion?.value == null
 }
 
 /** Returns how many dequeues can be matched with a distinct enqueue that was invoked before they completed. */

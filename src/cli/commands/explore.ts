@@ -4,14 +4,12 @@ import { type BoundFlags, boundsAmong } from '../../explore/bound-flags.ts'
 import { planSearches } from '../../explore/bounds.ts'
 import { explore, findUsageProblem, formatCount, programToExplore } from '../../explore/explore.ts'
 import { describeIncomplete, exploreReportOf } from '../../explore/output/explore-report.ts'
-import { unexploredRules } from '../../explore/output/explore-warnings.ts'
 import type { Search } from '../../explore/search.ts'
-import { NOTHING_LOST } from '../../models/id-workload.ts'
 import { packageVersion } from '../../package.ts'
 import { isMachineMode, type MachineMode, needsMachinesMessage } from '../../protocol/machine-mode.ts'
 import type { Mode, Settings } from '../../protocol/mode.ts'
 import { NOTHING_JUDGED, reportWarnings } from '../../report/protocol-warnings.ts'
-import { checkOutFolder } from '../../report/recording/simulated-run-writer.ts'
+import { checkOutFolder, saveRun } from '../../report/recording/simulated-run-writer.ts'
 import type { LabWarning } from '../../report/warning.ts'
 import type { SimReport } from '../../sim/cli/json-report.ts'
 import type { SimCommandArgs } from '../../sim/cli/sim-command.ts'
@@ -83,13 +81,12 @@ export async function exploreCommand(
     const { failure, incomplete } = outcome
     if (incomplete !== undefined) print(describeIncomplete(incomplete))
     for (const line of lines) print(line)
-    const hasJudgedNothing = outcome.warnings?.includes(NOTHING_JUDGED) === true
-    const hasUnsearched =
-      unexploredRules(program).some((name) => hasJudgedNothing || name !== NOTHING_LOST) || incomplete?.limit === 'states'
-    const needsSeeds = outcome.code === exit.passed && hasUnsearched && start === undefined
     const subject = { nodes: flags.nodes, settings: setFlags.length > 0 ? settings : undefined, bug: bug === 'none' ? undefined : bug }
-    const seeds = needsSeeds ? await judgeBySeeds(context, mode, { ...subject, strict, signal, print }) : null
-    const own = (outcome.warnings ?? []).filter((warning) => seeds === null || warning !== NOTHING_JUDGED)
+    const files = { save, out: out === undefined ? undefined : { folder: out, save: saveRun.bind(null, out) } }
+    const seeds = outcome.needsSeeds ? await judgeBySeeds(context, mode, { ...subject, ...files, strict, signal, print }) : null
+    const own = (seeds?.code === exit.failed ? [] : (outcome.warnings ?? [])).filter(
+      (warning) => seeds === null || warning !== NOTHING_JUDGED,
+    )
     const code = reportWarnings(seeds?.code ?? outcome.code, own, { strict, print })
     const warnings = [...(seeds?.warnings ?? []), ...own]
     if (json !== undefined) {
@@ -101,7 +98,7 @@ export async function exploreCommand(
       writeOutputOrPrint(context, json, `${JSON.stringify(report, null, 2)}\n`)
     }
     if (failure === null) {
-      for (const path of [out, save])
+      for (const path of seeds === null ? [out, save] : [])
         if (path !== undefined) print(`${path} was not written, because the search found no violation to save`)
     } else if (out !== undefined || save !== undefined) {
       const command = commandOf({ mode: named, from, step, bug: bug === (saved?.bug ?? 'none') ? undefined : bug, ...flags })
@@ -114,13 +111,13 @@ export async function exploreCommand(
   })
 }
 
-/** Tests what the search could not: rules such as guarantees, and traces beyond its default number of states. */
+/** Tests what the search could not: rules such as guarantees, operations that never succeeded in it, and traces beyond its default number of states. */
 async function judgeBySeeds(
   context: CliContext,
   mode: MachineMode,
-  args: Pick<SimCommandArgs, 'nodes' | 'settings' | 'bug' | 'strict' | 'signal' | 'print'>,
+  args: Pick<SimCommandArgs, 'nodes' | 'settings' | 'bug' | 'out' | 'save' | 'strict' | 'signal' | 'print'>,
 ): Promise<{ readonly code: number; readonly warnings: readonly LabWarning[] }> {
-  args.print(`seeds    the search left rules or traces out, so the verdict is that of "sim --seeds ${SEEDS}", which is not exhaustive`)
+  args.print(`seeds    the search left rules, operations or traces untested, so "sim --seeds ${SEEDS}" follows, which is not exhaustive`)
   const simulated = await (await import('../../modes/load-simulation.ts')).withSimulation(mode, args)
   const warnings: LabWarning[] = []
   const onReport = (report: SimReport): void => void warnings.push(...(withWarnings(report).warnings ?? []))

@@ -30,7 +30,7 @@ import { pageIn } from '../output/command-files.ts'
 import { readTableText } from '../output/marks-csv-writer.ts'
 import { checkWritable, uniqueFileName, writeOutput } from '../output/output-files.ts'
 import { withTableLock } from '../output/table-lock.ts'
-import { simWarningLines } from './sim-warnings.ts'
+import { simWarningLines, withJoinedWarnings } from './sim-warnings.ts'
 
 export interface JoinFlags {
   readonly report?: string
@@ -53,7 +53,7 @@ async function joinFiles(context: CliContext, paths: readonly string[], { report
     return run === null ? [] : [{ file, folder: dirname(file), run }]
   })
   const simFiles = files.flatMap(({ file, text }) => parseSimReport(text).map((one) => ({ file, report: one })))
-  const sims = simFiles.map((one) => one.report)
+  const sims = withJoinedWarnings(simFiles.map((one) => one.report))
   const tables = files.filter(({ text }) => parseRunResult(text) === null && parseSimReport(text).length === 0)
   const marks = tables.length === 0 ? null : joinMarks(tables, readExistingTable(csv))
   if (marks !== null && csv === undefined) throw new UsageError('--csv FILE is required for the merged marks; use - for standard output')

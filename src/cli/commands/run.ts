@@ -122,7 +122,7 @@ export async function runCommand(
   print(
     run.suites.length === 0
       ? ['nothing to run: the part that --shard selects contains no labs']
-      : formatVerdictTable({ ...run, suites: run.suites.map(withShortPath) }, flags.reporter === 'verbose'),
+      : formatVerdictTable({ ...run, suites: run.suites.map(withShortPath) }),
   )
   const written = await writeResults(context, run, outputs, pages)
   if (context.workflow !== undefined) reportToGithub(context, context.workflow[stream], written, flags)

@@ -12,7 +12,7 @@ export interface ExploreReport {
   readonly mode: string
   /** The deliberate bug, or `none`. */
   readonly bug: string
-  /** The status agrees with the exit code, so a search that ends at the default number of states has `passed`. */
+  /** The status, which agrees with the exit code. */
   readonly status: 'passed' | 'failed' | 'unknown'
   /** Whether the result is final for the bounds: a violation was found, or the rules were checked in all traces within them. */
   readonly complete: boolean

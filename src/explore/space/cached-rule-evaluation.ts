@@ -1,6 +1,7 @@
 /** Evaluates a protocol's rules on global states. Each rule's results are cached, keyed by the parts of the state that it reads. */
 
 import type { World } from '../../protocol/public/types.ts'
+import { frozenCopy } from '../../user-protocol/frozen-data.ts'
 import { clocksFrom } from '../../user-protocol/process-clocks.ts'
 import type { Program } from '../../user-protocol/resolved-definition.ts'
 import { type ObservedProcess, toWorld } from '../../user-protocol/rules-and-workload.ts'
@@ -42,7 +43,7 @@ export class Worlds {
     const events = (type: string): ReturnType<World['events']> => {
       this.#features.use(`event:${type}`)
       reads.add(eventsAt)
-      return this.#space.events(tuple).filter((event) => event.type === type)
+      return this.#space.events(tuple).flatMap((event) => (event.type === type ? frozenCopy(event) : []))
     }
     // A process counts as read only once a rule touches its state.
     const observe = (at: number): ObservedProcess => {
@@ -72,7 +73,7 @@ export class Worlds {
     if (observed === undefined) {
       const { processes } = this.#space
       const local = processes.local(localId)
-      observed = { id: processes.ids[local.process] ?? '', up: local.status === 'up', ...diskAndMemoryOf(local) }
+      observed = { id: processes.ids[local.process] ?? '', up: local.status === 'up', ...frozenCopy(diskAndMemoryOf(local)) }
       if (this.#copies.size >= MAX_COPIED_STATES) this.#copies.clear()
       this.#copies.set(localId, observed)
     }

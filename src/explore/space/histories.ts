@@ -7,7 +7,7 @@ import type { Op, Result } from '../../protocol/public/types.ts'
 import { toHistoryEntry, toOperationResult } from '../../user-protocol/operations.ts'
 import { isKeyValue, type Program } from '../../user-protocol/resolved-definition.ts'
 import { judgesHistory } from '../../user-protocol/rule-evidence.ts'
-import { firstBrokenRule } from '../../user-protocol/rules-and-workload.ts'
+import { evaluateHistoryRule } from '../../user-protocol/rules-and-workload.ts'
 import { Interner } from './interner.ts'
 import { type Transition, type Violation, violationOf } from './transition-types.ts'
 
@@ -28,8 +28,9 @@ const LIMITS = { timeMs: Number.POSITIVE_INFINITY, configurations: Number.POSITI
 const NS_PER_MS = 1e6
 
 export class Histories {
-  /** Whether a check or rule had anything to judge in some history. */
+  /** Whether a check had anything to judge in some history. */
   hasJudged = false
+  readonly judgedRules = new Set<string>()
   readonly #program: Program
   readonly #histories = new Interner<History>()
   readonly #keys = new WeakMap<Transition, string>()
@@ -84,9 +85,12 @@ export class Histories {
         const end = positionOf(op, true)
         return result === undefined ? [toHistoryEntry(op, marks[end]?.result ?? null, start, end)] : []
       })
-      this.hasJudged ||= judgesHistory(definition, entries)
-      const broken = firstBrokenRule(definition.history, entries)
-      return broken === null ? null : { kind: 'rule', ...broken }
+      for (const [name, rule] of Object.entries(definition.history ?? {})) {
+        if (!this.judgedRules.has(name) && judgesHistory(rule, entries)) this.judgedRules.add(name)
+        const why = evaluateHistoryRule(name, rule, entries)
+        if (why !== null) return { kind: 'rule', name, why }
+      }
+      return null
     } catch (error) {
       return violationOf(error)
     }

@@ -3,7 +3,7 @@ import type { Id, Op, Random, Request } from '../../protocol/public/types.ts'
 import { toModeRequest } from '../../user-protocol/mode.ts'
 import { toOp } from '../../user-protocol/operations.ts'
 import type { Program } from '../../user-protocol/resolved-definition.ts'
-import { drawRequest } from '../../user-protocol/rules-and-workload.ts'
+import { drawRequest, drawRequestOf } from '../../user-protocol/rules-and-workload.ts'
 import type { PlannedOperation } from '../bounds.ts'
 
 export interface Caller {
@@ -22,7 +22,5 @@ function requestOf(program: Program, planned: PlannedOperation, { client, seq, s
   if (typeof planned === 'object' && planned !== null) return planned
   const context = { client, unique: `${client}-${seq}`, random, nodes }
   if (planned === null) return drawRequest(program, context, { lastSeen: () => seen })
-  const { workload: _, ...definition } = program.definition
-  const single = { ...program, definition, operations: { [planned]: program.operations[planned] ?? {} } }
-  return drawRequest(single, context, { lastSeen: () => seen })
+  return drawRequestOf(program, planned, context, { lastSeen: () => seen })
 }

@@ -43,9 +43,10 @@ export function savableSession({ run, session, setup }: LabPort, nowNs = run.clo
   }
 }
 
-export async function labTextOf(savable: SavableSession, file: string): Promise<SaveResult> {
+/** `idleChecks` are the final checks that have nothing to judge. */
+export async function labTextOf(savable: SavableSession, file: string, idleChecks: readonly string[] = []): Promise<SaveResult> {
   const { mode } = savable
-  const session = sessionToSave(savable)
+  const session = sessionToSave(savable, idleChecks)
   // The parsers of lab files, Markdown and YAML are imported on first use, to keep start-up short.
   const [{ saveLab }, { labContext }] = await Promise.all([
     import('../../language/lab-file/session-export.ts'),
@@ -61,13 +62,10 @@ export function withPathsFrom<T extends Pick<SessionToSave, 'mode' | 'settings'>
   return { ...setup, settings, mode: relative(dirname(file), mode.source.path).replace(/^(?!\.\.\/)/, './') }
 }
 
-function endOf(savable: SavableSession): SessionEnd {
-  const { mode, nowNs, speed, seen, shown } = savable
-  const passed = (shown.verdicts ?? []).filter(({ verdict }) => verdict === 'valid').map(({ check }) => check)
-  // Only a mode's own check knows which requests it needs.
-  const unjudgedChecks = ownChecksOf(mode).flatMap(({ name, reads }) => (reads === 'states' || passed.includes(name) ? [] : [name]))
+function endOf(savable: SavableSession, idleChecks: readonly string[]): SessionEnd {
+  const { mode, nowNs, speed, seen } = savable
   const stateChecks = ownChecksOf(mode).flatMap(({ name, reads }) => (reads === 'states' ? [name] : []))
-  return { atMs: nowNs / 1e6, speed, seen, violations: violationsOf(savable), unjudgedChecks, stateChecks }
+  return { atMs: nowNs / 1e6, speed, seen, violations: violationsOf(savable), idleChecks, stateChecks }
 }
 
 /** A check of the nodes' state, such as `converged`, is left out. Its verdict holds only for the moment of its command, which is saved. */
@@ -81,13 +79,13 @@ function violationsOf({ mode, shown: { verdicts = [], invariants } }: SavableSes
 }
 
 /** A command that was still pending is saved with an unknown outcome. */
-function sessionToSave(savable: SavableSession): SessionToSave {
+function sessionToSave(savable: SavableSession, idleChecks: readonly string[]): SessionToSave {
   const { setup, measured, transcript, length, nowNs } = savable
   return {
     title: labComputer().simulation() === null ? `A session of ${new Date().toISOString().slice(0, 10)}` : 'A simulated session',
     ...setup,
     measured,
-    end: endOf(savable),
+    end: endOf(savable, idleChecks),
     transcript: transcript.slice(0, length).map(({ text, speed, seen, startNs, endNs, answer }) => {
       const hasEnded = answer !== null && endNs !== null && endNs <= nowNs
       return {

@@ -28,6 +28,7 @@ import { type CommandOutcome, fail, ok, Refusal, refused, report, unknown } from
 import { labComputer } from '../run/host/lab-computer.ts'
 import { defaultChanges, optionsFromSettings } from '../run/options-from-settings.ts'
 import type { RunOptions } from '../run/run-options.ts'
+import { runChecksBeforeSave } from './checks-before-save.ts'
 import type { LabPort } from './lab-interface.ts'
 import { labTextOf, savableSession } from './saved-session.ts'
 
@@ -108,8 +109,9 @@ export async function executeSave(
     throw new Refusal(`${command.file} already exists. To overwrite it, type: save ${command.file} force`)
   const protocol = { paths: [lab.run.options.mode.source?.path ?? []].flat(), role: 'the protocol of this lab' }
   refuseOnUsageError(() => guardOutputs([{ option: 'save', path: file, kind: outputKinds.forced }], protocol))
-  const written: SaveResult =
-    lab.handout === null ? await labTextOf(savableSession(lab), file) : { ok: true as const, text: lab.handout(file) }
+  const savable = savableSession(lab)
+  const { idle = [], violated = [] } = lab.handout === null ? await runChecksBeforeSave(scope) : {}
+  const written: SaveResult = lab.handout === null ? await labTextOf(savable, file, idle) : { ok: true as const, text: lab.handout(file) }
   if (!written.ok) throw new Refusal(written.why)
   try {
     writeFileAtomically(file, written.text, { mustBeNew: isOfLabFile || !command.force })
@@ -119,10 +121,12 @@ export async function executeSave(
   const { resumeFrom: goesOnFrom } = lab.run.options
   const omitted = written.caveat === undefined ? '' : `. ${written.caveat}`
   const start = goesOnFrom === undefined ? '' : `, on a new cluster without the data of the resumed run ${goesOnFrom.name}`
+  const advice = 'To state the violation in the lab, type "check" and save again'
+  const fails = violated.length === 0 ? '' : `. The session violates ${violated.join(' and ')}, so the lab fails. ${advice}`
   // An attack is saved to be tried on real processes.
   const flags = lab.run.options.isChallenge ? '' : simulationFlags(labComputer().simulation())
   const again = commandHint(`splitbrain run ${shellQuote(shown)}${flags}`)
-  return ok(`wrote ${shown}; ${again} plays it again${start}${omitted}`)
+  return ok(`wrote ${shown}; ${again} plays it again${start}${omitted}${fails}`)
 }
 
 /** Resolves the file of a `save` in a lab file. The lab may be a stranger's, so it can only add a file to its own folder. */

@@ -12,6 +12,7 @@ import { effectTimeMs } from '../run/effect-time.ts'
 import { mayAddWait } from '../run/lab-timers.ts'
 import { judgeUnrecorded, judgeWithoutReads } from './check-runner.ts'
 import type { ClaimEvaluation, ClaimEvaluator } from './claim-evaluation.ts'
+import { continueWatch } from './continued-watch.ts'
 import { changeAheadOf, EffectWatch } from './effect-watch.ts'
 import { createEvaluator } from './expectation-evaluator.ts'
 import { debounceHealth } from './health-expectation.ts'
@@ -113,7 +114,10 @@ async function expectWithin(poll: Poll): Promise<CommandOutcome> {
   const outcome = outcomeOf(expectation, evaluation, elapsedMs())
   if (watch === null || !evaluation.holds) return outcome
   const isUnchanged = decided.holds && heldEarlier
-  if (isUnchanged === null) return watch.explainHaste(outcome, 'the lab does not know whether it already held before')
+  if (isUnchanged === null) {
+    continueWatch(poll, watch, null)
+    return outcome
+  }
   return watchEffect(poll, watch, outcome, () => isUnchanged || watch.isEffectPartial)
 }
 
@@ -131,7 +135,9 @@ async function watchEffect(poll: Poll, watch: EffectWatch, outcome: CommandOutco
     const evaluation = await pollUntil(poll, next, 'true', heldAtMs)
     if (!evaluation.holds) return watch.explainRefutation(outcomeOf(expectation, evaluation, elapsedMs()))
   }
-  return isWatched() ? watch.explain(outcome) : outcome
+  if (!isWatched()) return outcome
+  if (!scope.signal.aborted) continueWatch(poll, watch, true)
+  return watch.explain(outcome)
 }
 
 /** Returns the first evaluation that meets the goal, or the last one when the time is over. The time counts from `fromMs`. */

@@ -8,7 +8,6 @@ import { DEFAULT_OPERATION_TIMEOUT_MS } from '../../protocol/time.ts'
 import { formatDuration } from '../../util/units.ts'
 import { isUnnoticed } from '../context/changes.ts'
 import { abortableDelay, type CommandScope, noteAddedWait } from '../context/command-context.ts'
-import { withReportedNote } from '../context/reported-note.ts'
 import { type Change, type ChangeKind, isDisturbance } from '../run/change-log.ts'
 import type { CommandOutcome } from '../run/command-outcome.ts'
 import { effectTimeMs, longestTimeoutMs, unawaitedTimeoutOf } from '../run/effect-time.ts'
@@ -19,6 +18,9 @@ import { holdsIn } from './health-expectation.ts'
 import { warnOfStaleEvidence } from './warnings/stale-evidence.ts'
 
 const POLL_MS = 20
+/** So many requests of a load nearly always include a write for each of a few nodes. */
+const LOAD_REQUESTS = 30
+const MAX_LOAD_WAIT_MS = 30_000
 /** `run` has watched the claims of a lesson, so its player need not mention them. */
 const PLAYED = 'a lesson or challenge is played'
 
@@ -47,7 +49,7 @@ export class EffectWatch {
     this.#scope = scope
     this.#expectation = expectation
     this.#startNs = scope.run.clock.nowNs()
-    this.endNs = change.atNs + effectTimeMs(scope.run) * 1e6
+    this.endNs = change.atNs + Math.max(effectTimeMs(scope.run), Math.min(MAX_LOAD_WAIT_MS, loadWaitMs(scope, expectation))) * 1e6
     this.#hurry = whyHurried(scope, expectation)
   }
 
@@ -63,10 +65,19 @@ export class EffectWatch {
     return this.#isEffectDue && !this.#isCutShort
   }
 
+  /** Whether the change may still refute the claim, and the lab may watch it beside its further commands. */
+  get mayContinue(): boolean {
+    return this.#hurry !== PLAYED && this.#isEffectToCome
+  }
+
   get #isEffectDue(): boolean {
+    return this.#hurry === null && this.#isEffectToCome
+  }
+
+  get #isEffectToCome(): boolean {
     const { clock } = this.#scope.run
     const endNs = this.endNs + (this.#awaitsLoad ? DEFAULT_OPERATION_TIMEOUT_MS * 1e6 : 0)
-    return this.#hurry === null && clock.speed >= 1 && clock.nowNs() < endNs && !this.isOvertaken
+    return clock.speed >= 1 && clock.nowNs() < endNs && !this.isOvertaken
   }
 
   /** No timer ends the watch of a counter while requests are stuck, since they count only at their timeout. */
@@ -114,7 +125,7 @@ export class EffectWatch {
   explain(outcome: CommandOutcome): CommandOutcome {
     const { run } = this.#scope
     const { text } = this.change
-    if (this.#hurry !== null) return this.explainHaste(outcome, this.#hurry)
+    if (this.#hurry !== null) return this.#explainHaste(outcome, this.#hurry)
     // No long timeout passes under a fault that is already over, such as a restart.
     const isLasting = this.change.kind === 'fault' && !this.isOvertaken && run.faults().length > 0
     const unawaited = isLasting ? unawaitedTimeoutOf(run) : undefined
@@ -122,20 +133,24 @@ export class EffectWatch {
       const when = `before ${unawaited.setting}=${formatDuration(unawaited.ms)} had passed since "${text}"`
       warnOfStaleEvidence(this.#scope, `"${this.#expectation.text}" was judged ${when}. Add a "wait", or use "for"`)
     }
+    if (isLasting && loadWaitMs(this.#scope, this.#expectation) > MAX_LOAD_WAIT_MS) {
+      const when = `before ${LOAD_REQUESTS} requests of the load had met "${text}"`
+      warnOfStaleEvidence(this.#scope, `"${this.#expectation.text}" was judged ${when}. Raise the rate, or use "for"`)
+    }
     const waitedMs = Math.round((run.clock.nowNs() - this.#startNs) / 1e6)
     noteAddedWait(this.#scope, this.#startNs)
     const waited = { ...outcome, facts: { waitedFor: text, waitedMs } }
     if (this.#isEffectDue && this.#isCutShort)
-      return this.explainHaste(waited, `the wait would use up the time of "${this.#limit?.timer.text}"`)
+      return this.#explainHaste(waited, `the wait would use up the time of "${this.#limit?.timer.text}"`)
     const until = this.isOvertaken ? ', until the next change' : ''
     return withNote(waited, `waited ${(waitedMs / 1000).toFixed(1)}s for the effect of "${text}"${until}`)
   }
 
-  /** Reports that a claim has passed although the change may still refute it. */
-  explainHaste(outcome: CommandOutcome, reason: string): CommandOutcome {
+  /** Adds to the answer that a claim has passed although the change may still refute it. */
+  #explainHaste(outcome: CommandOutcome, reason: string): CommandOutcome {
     if (this.#hurry === PLAYED) return outcome
     const message = `"${this.#expectation.text}" did not wait for the full effect of "${this.change.text}", because ${reason}. With "for", you choose the time`
-    return withReportedNote(this.#scope, outcome, { code: 'not-watched', message })
+    return withNote(outcome, message)
   }
 
   /** Adds to the answer of a claim that held at first, and has failed, why the lab went on watching it. */
@@ -166,6 +181,13 @@ function followsOnlyLoadStop({ run }: CommandScope, expectation: Expectation): b
   if (last?.kind !== 'load' || run.load.running) return false
   if (claim.kind !== 'statement' || claim.statement.kind !== 'health' || !holdsIn(expectation, 'healthy')) return false
   return lastOfCluster === null || lastOfCluster.atNs + effectTimeMs(run) * 1e6 <= last.atNs
+}
+
+/** A fault may change a count or a node's state only when a request meets it. Returns how long a sparse load needs for that. */
+function loadWaitMs({ run }: CommandScope, { claim }: Expectation): number {
+  const { load, record } = run
+  if (claim.kind !== 'comparison' || !load.running || !load.rate || run.faults().length === 0) return 0
+  return record.changes.last?.kind === 'repair' ? 0 : (1000 * LOAD_REQUESTS) / load.rate
 }
 
 function hasFor(time: Expectation['time']): boolean {

@@ -12,6 +12,7 @@ import type { Baseline } from '../run/history-queries.ts'
 import type { ValueRange } from '../run/ranges.ts'
 import { AddedWaits } from './added-waits.ts'
 import { BackgroundWork } from './background-work.ts'
+import { ContinuedWatches } from './continued-watches.ts'
 import { UnusedNames } from './unused-names.ts'
 
 export type VariableValue = readonly EndpointId[] | string | number | null
@@ -40,6 +41,13 @@ export interface PendingCommand {
   /** The command's client; null if it is not a client operation. */
   readonly client: EndpointId | null
   readonly work: Promise<unknown>
+}
+
+export interface RefutedClaim {
+  readonly text: string
+  readonly line: number | undefined
+  /** The rest of a sentence about the claim. */
+  readonly why: string
 }
 
 export interface AssumedClaim {
@@ -82,8 +90,9 @@ export class Session {
   hasJudged = false
   /** The claims on health that rest on the lab's prediction, by their text and line. */
   readonly assumedClaims = new Map<string, AssumedClaim>()
-  /** Those of the assumed claims that a write of the lab has refuted. */
-  readonly refutedClaims: AssumedClaim[] = []
+  readonly continuedWatches = new ContinuedWatches()
+  /** The claims that passed, and that a write of the lab or a continued watch has refuted since. */
+  readonly refutedClaims: RefutedClaim[] = []
   /** The write that is testing the assumed claims beside the lab's commands. */
   trialWrite: Promise<void> | null = null
   /** Set if the session is a test. The lab then waits and sends requests for missing evidence, which would surprise a person. */

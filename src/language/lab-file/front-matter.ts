@@ -38,7 +38,7 @@ export interface FrontMatter {
   readonly checks: boolean
   /** The names under `checks`, and the line of that key. */
   readonly addedChecks: { readonly names: readonly string[]; readonly line: number }
-  readonly excusesBug: boolean
+  readonly excusesBug: boolean | undefined
   readonly strict: boolean
   readonly isSavedAttack: boolean
   readonly realTime: boolean
@@ -160,7 +160,7 @@ export function readFrontMatter(text: string, firstLine: number, context: FrontM
     language: textAt(entries, 'language', report) ?? 'en',
     limitMs: limitAt(entries, report),
     ...checksAt(entries, report),
-    excusesBug: flagAt(ownKeys, 'excuse-bug', report, true),
+    excusesBug: ownKeys.some(({ key }) => key === 'excuse-bug') ? flagAt(ownKeys, 'excuse-bug', report) : undefined,
     strict: flagAt(ownKeys, 'strict', report, true) && !runs.every(setsStrictOff) && !isSavedAttack,
     isSavedAttack,
     realTime: flagAt(ownKeys, 'real-time', report),

@@ -191,7 +191,7 @@ function readRun(
   const { seed } = run.settings
   return {
     ...(addedChecks.names.length > 0 && { addedChecks: addedChecks.names }),
-    ...(!excusesBug && { excusesBug }),
+    ...(excusesBug !== undefined && { excusesBug }),
     mode: run.mode.name,
     ...(configuration !== undefined && { configuration }),
     ...(modes.length > 1 && { hasOtherModes: true }),

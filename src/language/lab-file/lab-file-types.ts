@@ -55,8 +55,8 @@ export interface LabRun {
   readonly given: readonly SettingChange[]
   /** The final checks beside those of the mode. */
   readonly addedChecks?: readonly string[]
-  /** Set if a deliberate bug is judged like an unknown one. By default it excuses crashes, outages and broken invariants. */
-  readonly excusesBug?: false
+  /** Whether a deliberate bug excuses crashes, outages and a failed recovery. Absent if the lab does not say. */
+  readonly excusesBug?: boolean
   readonly parts: readonly LabPart[]
   readonly challenge?: Challenge
   /** Set for an attack that was saved from a challenge. As in the challenge, only its goal is judged. */

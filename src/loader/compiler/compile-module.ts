@@ -35,6 +35,7 @@ export function compileUserFile(file: SourceFile): UserModule {
       keys: keysOf(tree),
       opaqueLine: findOpaqueLine(script, tree),
       reservedTypes: reservedTypesOf(tree),
+      emittedTypes: emittedTypesOf(tree),
       roleKinds: roleKindsOf(tree),
     }
   })
@@ -108,6 +109,17 @@ function keysOf(tree: AnyNode): UserModule['keys'] {
     keys.push({ path, line: lineOf(node) })
   })
   return keys
+}
+
+function emittedTypesOf(tree: AnyNode): (string | null)[] {
+  const types: (string | null)[] = []
+  walk(tree, (node) => {
+    if (node.type !== 'CallExpression') return
+    const name = nameOf(node.callee.type === 'MemberExpression' ? node.callee.property : node.callee)
+    const [type] = node.arguments
+    if (name === 'emit') types.push(type?.type === 'Literal' ? String(type.value) : null)
+  })
+  return types
 }
 
 function reservedTypesOf(tree: AnyNode): NonNullable<UserModule['reservedTypes']> {

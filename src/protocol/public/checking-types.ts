@@ -177,6 +177,8 @@ export interface Faults {
 export interface Recovers {
   /** If false, a client that lived through the faults may be refused for good. */
   readonly oldClients?: boolean
+  /** If false, a node that answered before the faults may stay out of service. */
+  readonly eachNode?: boolean
   /** The operations that must be answered for each key, or true for all that the workload sends. The summary only names another one. */
   readonly mustAnswer?: boolean | readonly string[]
   /** The operations that may rightly get no answer, as when they wait for a lock. */

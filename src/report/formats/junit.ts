@@ -10,7 +10,6 @@ import { statusOfCheck, unexplainedIncidents } from '../exit-codes.ts'
 import { characterReference, escapeMarkup } from '../markup-escaping.ts'
 import type { CaseResult, CaseStatus, RunResult, SuiteResult } from '../result.ts'
 import { runName } from '../run-name.ts'
-import { notesOfSuite } from '../run-notes.ts'
 import { tablesOf } from '../run-tables.ts'
 import { selectionWarningsOf } from '../run-warnings.ts'
 import type { LabNote, LabWarning } from '../warning.ts'
@@ -141,7 +140,7 @@ function suiteLines(run: RunResult, suite: SuiteResult, cases: readonly TestCase
     '    </properties>',
     ...cases.flatMap((item) => caseLines(item, classname)),
     `    <system-out>${escapeText(transcript(suite))}</system-out>`,
-    ...warningOutput(suite.warnings ?? [], notesOfSuite(suite)),
+    ...warningOutput(suite.warnings ?? [], suite.notes ?? []),
     '  </testsuite>',
   ]
 }

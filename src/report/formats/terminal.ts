@@ -209,7 +209,7 @@ function simulatedNote({ suites }: RunResult): string {
 }
 
 /** Formats the tables that end a run. A repeated lab shows how many rounds passed. All warnings follow the tables. */
-export function formatVerdictTable(run: RunResult, isVerbose = false): readonly string[] {
+export function formatVerdictTable(run: RunResult): readonly string[] {
   const lines = tableLines(run)
   const omitted = run.omitted?.passed ?? 0
   const passed = countSuites(run, 'passed') + omitted
@@ -232,7 +232,7 @@ export function formatVerdictTable(run: RunResult, isVerbose = false): readonly 
     ...shortLabLines(run.shortLabs),
     ...searchFindingLines(run.suites),
     ...failedTimingLines(run),
-    ...notesOfRun(run, isVerbose).map(noteLine),
+    ...notesOfRun(run).map(noteLine),
     ...warnings.map(warningLine),
     ...(warnings.some(({ strict }) => strict) && exitOfRun(run) === exit.unknown
       ? [`${STATUS_GLYPHS.unknown} ${NO_VERDICT_WHEN_STRICT}`]

@@ -7,7 +7,6 @@ import { formatReportDuration } from '../formats/reporter-phrases.ts'
 import { describeSimulation, simulationFlags } from '../formats/simulation-phrases.ts'
 import type { ReportData } from '../recording/model.ts'
 import { simulationOf } from '../recording/recorded-simulation.ts'
-import { notesOfSuite } from '../run-notes.ts'
 import { OLD_BROWSER_CHECK, pageScript, pageScriptHashes } from './browser-script.ts'
 import { EMPTY_HTML, type Html, html, jsonInScript } from './html.ts'
 import { applicationOutputSection } from './sections/application-output.ts'
@@ -68,7 +67,7 @@ ${securityPolicy(pageScriptHashes())}
 ${OLD_BROWSER_CHECK}${HATCH_PATTERNS}
 ${header(recording, title)}
 <main>${causeSection(recording.explanation)}${failedLines(recording)}
-${warningsSection(recording.result?.warnings ?? [], { strict: recording.result?.strict === true })}${noteParagraphs(recording.result == null ? [] : notesOfSuite(recording.result))}${scenario === undefined ? null : html`<p class="note">The seed chose this scenario: ${scenario}.</p>`}
+${warningsSection(recording.result?.warnings ?? [], { strict: recording.result?.strict === true })}${noteParagraphs(recording.result?.notes ?? [])}${scenario === undefined ? null : html`<p class="note">The seed chose this scenario: ${scenario}.</p>`}
 ${diagnosesSection(recording.result)}${ownComparison(recording)}${reproductionHelp(recording)}${shrunkLabSection(recording)}
 ${tooLarge === null ? EMPTY_HTML : html`<p class="note">This page has ${(tooLarge / 1e6).toFixed(1)} MB, which is over the size limit even at the lowest level of detail.</p>`}
 ${recording.explanation.trace?.hasOwnTime ? html`<p><strong>From here on, the page shows the seed's whole run.</strong> Its times differ from those of the steps at the top, and so may its nodes and values.</p>` : null}

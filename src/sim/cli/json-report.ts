@@ -48,7 +48,7 @@ export interface SimReport extends SeedRemarks {
 
 export interface SimWarning {
   /** The kind of warning. */
-  readonly code: 'nothing-judged'
+  readonly code: 'nothing-judged' | 'rule-never-judged' | 'operation-never-succeeded' | 'timer-not-outlasted'
   /** The warning as text. */
   readonly message: string
 }
@@ -91,7 +91,14 @@ export const isSimReport = fields<SimReport>({
   whyUnknown: optional(list(fields<UndecidedSeed>({ seed: number, why: text, isRefusal: boolean }))),
   notes: optional(list(text)),
   ...SEED_SCOPE_FIELDS,
-  warnings: optional(list(fields<SimWarning>({ code: oneOf('nothing-judged'), message: text }))),
+  warnings: optional(
+    list(
+      fields<SimWarning>({
+        code: oneOf('nothing-judged', 'rule-never-judged', 'operation-never-succeeded', 'timer-not-outlasted'),
+        message: text,
+      }),
+    ),
+  ),
   strict: optional(boolean),
   coverage: optional(list(fields<SituationCount>({ name: text, about: text, seeds: number }))),
   search: optional(

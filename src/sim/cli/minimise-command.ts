@@ -54,7 +54,7 @@ function judgeUnbrokenSeed(args: SaveArgs & WarningRule, seed: number): number {
     return exit.failed
   }
   if (verdict !== 'valid') print(`seed ${seed} has no verdict, because ${whyUndecided ?? 'too few operations succeeded, or no read did'}`)
-  return args.applyWarnings(verdict === 'valid' ? exit.passed : exit.unknown, scope)
+  return args.applyWarnings(verdict === 'valid' ? exit.passed : exit.unknown, scope, 'part')
 }
 
 /** Like `runMinimiseCommand`, for the hand-written scenario of a built-in mode's bug. */

@@ -43,5 +43,5 @@ export async function runScheduleCommand(args: SavedRun & SaveArgs & WarningRule
   ]
   for (const line of lines) print(line)
   await saveScheduleRun(args, made, `splitbrain sim --schedule ${shellQuote(file)}`)
-  return args.applyWarnings(exit[result.status], result)
+  return args.applyWarnings(exit[result.status], result, 'part')
 }

@@ -75,7 +75,7 @@ export async function runSearchCommand(args: SearchCommandArgs, { limitMs, showP
     if (args.out !== undefined || args.save !== undefined) print('sim: nothing was saved')
     if (isInterrupted) return exit.interrupted
     const isDecided = counts.undecided.length === 0 && why === null
-    return args.applyWarnings(isDecided ? exit.passed : exit.unknown, counts.remarks)
+    return args.applyWarnings(isDecided ? exit.passed : exit.unknown, counts.remarks, args.shard === undefined ? 'sample' : 'part')
   }
   print(`sim: a run broke "${found.violation.invariant}". Minimising it`)
   if (found.schedule !== undefined) print(`sim: it was a guided run, which takes only its cluster from seed ${found.seed}`)

@@ -9,6 +9,7 @@ import { exit } from '../../util/exit-code-table.ts'
 import { commandHint } from '../../util/io/command-hint.ts'
 import { plural } from '../../util/plural.ts'
 import { parseSeedRange } from '../../util/seed-range.ts'
+import { gapsOf, mayCloseWithMoreSeeds, SEEDS_FOR_EVIDENCE } from '../../verdict/protocol-evidence.ts'
 import { describeFailure, explainRule } from '../invariants/rule-meanings.ts'
 import { explainStuckSeed } from '../liveness/stall-explanation.ts'
 import { runWithPauses } from '../runner/interruptible.ts'
@@ -120,6 +121,13 @@ export async function runSimCommand(args: SimCommandArgs): Promise<number> {
       args.onSeedsDone?.(`${done} of ${total} seeds ran: ${valid} valid, ${invalid.length} invalid${formatSeedList(invalid)}`)
     },
   })
+  const extent = args.shard !== undefined || from === to ? 'part' : 'sample'
+  const lacksEvidence = simExitCode(summary) === exit.passed && mayCloseWithMoreSeeds(gapsOf(summary.remarks, extent))
+  if (lacksEvidence && total < SEEDS_FOR_EVIDENCE) {
+    const more = `${from}..${from + SEEDS_FOR_EVIDENCE - 1}`
+    print(`sim: the seeds ${from}..${to} leave a rule, an operation or a timer untested, so the seeds ${more} run in their place`)
+    return runSimCommand({ ...args, seeds: more })
+  }
   const simReport = simReportOf({ ...about, seeds: `${from}..${to}`, ...counted(summary.totals.situations) }, summary)
   args.onReport?.(simReport)
   // Print every violation. If the mode's trace shows every step, it is long, so only the first violation gets a trace.
@@ -141,7 +149,7 @@ export async function runSimCommand(args: SimCommandArgs): Promise<number> {
     summary.invalid.length === 0 ? [...formatScope(remarks), ...formatUnknownShare(mode, summary.totals)].map((line) => `sim: ${line}`) : []
   for (const line of [...formatRefusals(remarks), ...formatRepeated(remarks, done), ...scope, ...formatSummary(summary)]) print(line)
   if (simExitCode(summary) === exit.unknown) explainThinSeeds(args, summary)
-  const code = summary.invalid.length > 0 ? exit.failed : args.applyWarnings(simExitCode(summary), remarks)
+  const code = summary.invalid.length > 0 ? exit.failed : args.applyWarnings(simExitCode(summary), remarks, extent)
   if (coverage === undefined || isCovered(coverage)) return code
   // A refused seed stops early, so it cannot show that a situation never occurs.
   if (remarks.refusals !== undefined) return code
@@ -197,7 +205,7 @@ function traceSeed(options: SimOptions, args: SimCommandArgs): number {
     `seed ${seed} ${verdict}: ${scenario}; ${stats.opsOk} ok, ${stats.opsInfo} unknown, ${formatCounters(stats.marks)}; trace ${traceHash}`,
   )
   if (verdict === 'invalid') return exit.failed
-  return args.applyWarnings(verdict === 'valid' ? exit.passed : exit.unknown, result.scope ?? {})
+  return args.applyWarnings(verdict === 'valid' ? exit.passed : exit.unknown, result.scope ?? {}, 'part')
 }
 
 function createProgressPrinter(print: (line: string) => void, total: number): (done: number, invalid: readonly number[]) => void {

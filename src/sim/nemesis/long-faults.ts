@@ -34,6 +34,14 @@ export interface LongFaultPlan {
   /** The steps of the run so far. */
   stepCount(): number
   readonly random: Random
+  /** Called after the rounds. Returns one more, with a budget of its own, if a timer has outlasted them. */
+  drawExtraRound?(cost: RoundCost): { readonly round: LongFaultRound; readonly maxSteps: number } | null
+}
+
+export interface RoundCost {
+  /** How long the longest fault has lasted. */
+  readonly longestUs: number
+  readonly stepsPerUs: number
 }
 
 export interface LoadPace {
@@ -62,12 +70,20 @@ const GAP_SHARE = 0.25
 const MAX_RESTART_US = 50 * MS
 
 /** The last fault is still active when this returns. */
-export function runLongFaults(host: LongFaultHost, { rounds, maxSteps, endsLoad = false, stepCount, random }: LongFaultPlan): void {
+export function runLongFaults(host: LongFaultHost, plan: LongFaultPlan): void {
+  const cost = runRounds(host, plan)
+  const next = plan.drawExtraRound?.(cost) ?? null
+  if (next !== null) runRounds(host, { ...plan, rounds: [next.round], maxSteps: next.maxSteps })
+}
+
+function runRounds(host: LongFaultHost, { rounds, maxSteps, endsLoad = false, stepCount, random }: LongFaultPlan): RoundCost {
   const { world, injector, nemesis, scenario } = host
   const steps = (): number => Math.max(stepCount(), world.stats.messages)
-  const lastStep = steps() + maxSteps
+  const start = { step: steps(), us: world.now() }
+  const lastStep = start.step + maxSteps
+  let longestUs = 0
   for (const round of rounds) {
-    if (steps() >= lastStep) return
+    if (steps() >= lastStep) break
     const { gapUs, lengthUs } = round
     const thinkUs = Math.ceil(((gapUs + lengthUs) * scenario.clients.length) / OPERATIONS_PER_ROUND)
     const blockingClients = scenario.clients.slice(0, round.blockingClientCount)
@@ -90,7 +106,9 @@ export function runLongFaults(host: LongFaultHost, { rounds, maxSteps, endsLoad 
     nemesis.countFault(`long fault, for up to ${Math.ceil(lengthUs / SECOND)} s: ${inject(host, round.kind, victim, random)}`)
     restartOthers(host, round, victim, random)
     world.runUntil(endUs, () => steps() >= lastStep)
+    longestUs = Math.max(longestUs, lengthUs - (endUs - world.now()))
   }
+  return { longestUs, stepsPerUs: (steps() - start.step) / Math.max(1, world.now() - start.us) }
 }
 
 function restartOthers({ world, injector, nemesis }: LongFaultHost, round: LongFaultRound, victim: SimEndpoint, random: Random): void {

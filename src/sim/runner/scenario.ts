@@ -115,7 +115,7 @@ export interface Scenario {
    * For a protocol of the public API, so that an older schedule file keeps its result. 1: recovery waits for 30 s and any one write. 2: it
    * waits for long timers, and judges each operation. 3: it also judges each key. 4: and each refusal that lasts. Seeds with rare writes have 3.
    */
-  readonly livenessRules?: 1 | 2 | 3 | 4
+  readonly livenessRules?: 1 | 2 | 3 | 4 | 5
   /**
    * Only for a schedule: at `recover` the clients give up, and the cluster runs without requests. If the rules for the end come true then,
    * they are not judged again. Otherwise the usual recovery follows with `first`, since a protocol may need a write to converge. `only` ends

@@ -1,6 +1,8 @@
 /** What valid seeds did not test: timers that no fault outlasted, and operations that were not served or not checked. */
+
 import { plural } from '../../util/plural.ts'
 import { boolean, fields, list, number, optional, text } from '../../util/schema.ts'
+import type { Extent, ProtocolEvidence } from '../../verdict/protocol-evidence.ts'
 
 const MAX_TIMERS = 10
 const MAX_PRINTED_TIMERS = 3
@@ -12,6 +14,15 @@ export interface TimerLength {
   readonly ms: number
   /** A process that set it. */
   readonly node: string
+  /** Set if a fault must outlast it: the protocol sets no bound on its faults, and the timer is not one that a long fault has caused. */
+  readonly isRequired?: true | undefined
+}
+
+export interface UnknownEvent {
+  /** The name of a rule or guarantee. */
+  readonly rule: string
+  /** The type of event that it reads. */
+  readonly type: string
 }
 
 export interface UnservedOperation {
@@ -29,8 +40,14 @@ export interface UnservedOperation {
 
 /** Only the seeds of a protocol of the public API have a scope. An empty list is absent, unless noted. */
 export interface SeedScope {
-  /** Whether a check, rule or assertion had anything to judge in some seed. Absent if no seed ran to its end. Only this changes a verdict. */
+  /** Whether a check, rule or assertion had anything to judge in some seed. Absent if no seed ran to its end. */
   readonly hasJudged?: boolean
+  /** The rules and guarantees that had nothing to judge in any seed. Present, even if empty, once a seed has run to its end. */
+  readonly rulesNotJudged?: readonly string[]
+  /** The operations that succeeded in no seed. Present, even if empty, once a seed has run to its end. */
+  readonly neverSucceeded?: readonly string[]
+  /** The events that a rule reads, although the protocol's code emits none of that type. */
+  readonly unknownEvents?: readonly UnknownEvent[]
   /** The longest time for which a fault kept a process or a link out of service. */
   readonly longestFaultMs?: number
   /** The timers that are at least that long, the longest first. */
@@ -45,13 +62,16 @@ export interface SeedScope {
 
 export interface WarningRule {
   /** Prints the warnings about runs without a violation, whose checks gave this exit code. Returns the command's exit code. */
-  applyWarnings(code: number, runs: { readonly hasJudged?: boolean | undefined }): number
+  applyWarnings(code: number, scope: ProtocolEvidence, extent: Extent): number
 }
 
 export const SEED_SCOPE_FIELDS = {
   hasJudged: optional(boolean),
+  rulesNotJudged: optional(list(text)),
+  neverSucceeded: optional(list(text)),
+  unknownEvents: optional(list(fields<UnknownEvent>({ rule: text, type: text }))),
   longestFaultMs: optional(number),
-  timersNotOutlasted: optional(list(fields<TimerLength>({ name: text, ms: number, node: text }))),
+  timersNotOutlasted: optional(list(fields<TimerLength>({ name: text, ms: number, node: text, isRequired: optional(boolean) }))),
   notServed: optional(
     list(fields<UnservedOperation>({ f: text, seeds: number, firstSeed: number, code: optional(text), key: optional(text) })),
   ),
@@ -66,23 +86,39 @@ export function mergeScopes(scopes: readonly SeedScope[]): SeedScope {
     .flatMap(({ timersNotOutlasted = [] }) => timersNotOutlasted)
     .filter(({ ms }) => ms >= longestFaultMs)
     .sort((a, b) => b.ms - a.ms)
-  const timersNotOutlasted = [...Map.groupBy(timers, ({ name }) => name).values()].flatMap((same) => same.slice(0, 1)).slice(0, MAX_TIMERS)
+  const ofEachName = [...Map.groupBy(timers, ({ name }) => name).values()].flatMap(
+    (same) => same.find(({ isRequired }) => isRequired) ?? same.slice(0, 1),
+  )
+  const timersNotOutlasted = ofEachName.slice(0, MAX_TIMERS)
   const unserved = scopes.flatMap(({ notServed = [] }) => notServed)
   const notServed = [...Map.groupBy(unserved, ({ f }) => f).values()].map((parts) => ({
     ...parts.reduce((first, part) => (part.firstSeed < first.firstSeed ? part : first)),
     seeds: parts.reduce((sum, { seeds }) => sum + seeds, 0),
   }))
   const notChecked = [...new Set(scopes.flatMap((scope) => scope.notChecked ?? []))].sort()
-  const [someNotSent, ...otherNotSent] = scopes.flatMap(({ notSent }) => (notSent === undefined ? [] : [notSent]))
+  const notSent = inAll(scopes.map((scope) => scope.notSent))
+  const rulesNotJudged = inAll(scopes.map((scope) => scope.rulesNotJudged))
+  const neverSucceeded = inAll(scopes.map((scope) => scope.neverSucceeded))
+  const events = scopes.flatMap((scope) => scope.unknownEvents ?? [])
+  const unknownEvents = [...new Map(events.map((event) => [event.type, event])).values()]
   const judged = scopes.flatMap(({ hasJudged }) => hasJudged ?? [])
   return {
     ...(judged.length > 0 && { hasJudged: judged.includes(true) }),
+    ...(rulesNotJudged && { rulesNotJudged }),
+    ...(neverSucceeded && { neverSucceeded }),
+    ...(unknownEvents.length > 0 && { unknownEvents }),
     ...(faultsMs.length > 0 && { longestFaultMs }),
     ...(timersNotOutlasted.length > 0 && { timersNotOutlasted }),
     ...(notChecked.length > 0 && { notChecked }),
     ...(notServed.length > 0 && { notServed }),
-    ...(someNotSent !== undefined && { notSent: someNotSent.filter((f) => otherNotSent.every((others) => others.includes(f))) }),
+    ...(notSent && { notSent }),
   }
+}
+
+/** Returns the names that are in each list, or undefined if there is no list. */
+function inAll(lists: readonly (readonly string[] | undefined)[]): readonly string[] | undefined {
+  const [first, ...others] = lists.filter((names) => names !== undefined)
+  return first?.filter((name) => others.every((names) => names.includes(name)))
 }
 
 export function formatScope(scope: SeedScope): string[] {

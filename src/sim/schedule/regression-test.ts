@@ -95,7 +95,7 @@ function judgeReplay(replay: SavedReplay, { schedule, violates }: SavedRun): Reg
   if (run.refusal !== null) return { ...found, status: 'unknown', why: describeRefusal(run.refusal) }
   const doubt = staleReason(replay, made) ?? undecidedReason(run)
   if (doubt !== null) return { ...found, status: 'unknown', why: doubt }
-  const hasJudged = withPureGlobals(() => run.test.hasJudged?.())
+  const hasJudged = withPureGlobals(() => run.test.evidence?.().hasJudged)
   return { ...found, hasJudged, status: 'passed', why: `no rule is broken in ${plural(made, 'step')}, or in the recovery phase` }
 }
 

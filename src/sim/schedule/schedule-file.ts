@@ -125,7 +125,7 @@ const START: Readonly<Record<string, Rule>> = {
     is.recordOf(is.list((value) => typeof value === 'number' && value >= 0 && value < 1)),
     'lists of numbers below 1, such as {"n1":[0.5]}',
   ],
-  livenessRules: [(value) => value === 1 || value === 2 || value === 3 || value === 4, '1, 2, 3 or 4'],
+  livenessRules: [(value) => [1, 2, 3, 4, 5].includes(value as number), 'a number from 1 to 5'],
   exploredAfter: CHOICE_FIELDS.nth,
   sendsToSelf: [is.boolean, 'true or false'],
   lossless: [is.boolean, 'true or false'],

@@ -56,9 +56,12 @@ export class Composite {
     this.weight = weight
   }
 
-  /** The value as ordinary data, which all readers share and none may change. */
+  /** The value as frozen data, which all readers share. */
   get plain(): object {
-    this.#plain ??= this.build(plainOf)
+    if (this.#plain === null) {
+      const plain = this.build(plainOf)
+      this.#plain = ArrayBuffer.isView(plain) ? plain : Object.freeze(plain)
+    }
     return this.#plain
   }
 

@@ -7,7 +7,7 @@ import { detailsInFacts } from '../../protocol/result-details.ts'
 import { messageOf } from '../../util/error-message.ts'
 import { toHistoryEntry, toOp, toResultValue } from '../operations.ts'
 import type { Program } from '../resolved-definition.ts'
-import { evaluateRule } from '../rules-and-workload.ts'
+import { evaluateHistoryRule } from '../rules-and-workload.ts'
 
 /** Returns the check of the protocol's `history` rules, or none if it has no such rule. */
 export function historyChecksOf(program: Program): ModeCheck[] {
@@ -15,7 +15,7 @@ export function historyChecksOf(program: Program): ModeCheck[] {
   const safety: Judge = async (_cluster, operations) => {
     const history = (await operations()).map((operation) => toEntry(operation, program))
     for (const [name, rule] of rules) {
-      const why = judge(() => evaluateRule(name, rule, history))
+      const why = judge(() => evaluateHistoryRule(name, rule, history))
       if (why !== null) return { holds: false, why: `${name}: ${why}` }
     }
     return { holds: true, why: rules.map(([name]) => name).join('; ') }

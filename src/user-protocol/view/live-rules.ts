@@ -5,6 +5,7 @@ import { LiveInvariant } from '../../protocol/live-invariant.ts'
 import type { ClusterInspector } from '../../protocol/mode.ts'
 import type { Role, Rule, Run, World } from '../../protocol/public/types.ts'
 import { messageOf } from '../../util/error-message.ts'
+import { frozenCopy } from '../frozen-data.ts'
 import { isLimit } from '../protocol-errors.ts'
 import type { Program } from '../resolved-definition.ts'
 import { ruleStateOf } from '../rule-state.ts'
@@ -116,7 +117,7 @@ function watchReads(program: Program, cluster: ClusterInspector, snapshot: Snaps
     for (const caveat of snapshot.caveatsOfEvents(type)) read.caveats.add(caveat)
     return events
   }
-  const plain = worldOf(program, cluster, snapshot.processes, eventsOf, () => read.caveats.add(READS_CLOCK))
+  const plain = worldOf(program, cluster, frozenCopy(snapshot.processes), eventsOf, () => read.caveats.add(READS_CLOCK))
   const all = (role?: Role): never[] => {
     const processes = role === undefined ? plain.all() : plain.all(role)
     read.clients ||= role === program.client

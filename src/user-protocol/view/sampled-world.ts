@@ -5,6 +5,7 @@ import type { ClusterInspector, NodeView } from '../../protocol/mode.ts'
 import type { Id, Role, World } from '../../protocol/public/types.ts'
 import { parseData } from '../data-text.ts'
 import { DurableState } from '../durable-state.ts'
+import { frozenCopy } from '../frozen-data.ts'
 import { hasLied } from '../lies.ts'
 import { copyPlain } from '../plain-data.ts'
 import { clocksFrom } from '../process-clocks.ts'
@@ -96,7 +97,7 @@ export async function sampleWorld(
       return role === undefined ? [] : [sampleProcess(cluster, id, role, purpose)]
     }),
   )
-  const processes = samples.map(({ process }) => process)
+  const processes = samples.map(({ process }) => (purpose === 'check' ? frozenCopy(process) : process))
   return {
     world: worldOf(program, cluster, processes, (type) => memory.distinct(type)),
     tooLarge: samples.find(({ tooLarge }) => tooLarge)?.tooLarge ?? null,

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { roundAsGiven } from '../../../src/chaos/rounds/round.ts'
 import { roundLab } from '../../../src/chaos/rounds/round-lab.ts'
 import { timeoutFaultMs } from '../../../src/chaos/rounds/timeout-fault-length.ts'
-import { timeoutNotes } from '../../../src/chaos/rounds/timeout-note.ts'
+import { timeoutNotes, timerWarnings } from '../../../src/chaos/rounds/timeout-note.ts'
 import { loadMode } from '../../../src/modes/load-mode.ts'
 import { folderWith } from '../../own-code.ts'
 
@@ -69,10 +69,12 @@ test.each([
 test.each([
   ['', timeoutsOf([3_000]), []],
   ['', timeoutsOf([5_000, 3_000]), ['timer-not-outlasted']],
+  ['longestMs: 4_000', timeoutsOf([5_000]), []],
   ['', CLOCK, ['unseen-timeouts']],
   [NO_OUTAGES, CLOCK, []],
-])('with the faults "%s" and the timeouts %j, a fault of 3.7 s leaves the notes %j', async (faults, timeouts, codes) => {
-  expect(timeoutNotes(roundAsGiven(await specWith(faults)), timeouts, 3_700).map(({ code }) => code)).toEqual(codes)
+])('with the faults "%s" and the timeouts %j, a fault of 3.7 s leaves the codes %j', async (faults, timeouts, codes) => {
+  const given = [roundAsGiven(await specWith(faults)), timeouts, 3_700]
+  expect([...timerWarnings(...given), ...timeoutNotes(...given)].map(({ code }) => code)).toEqual(codes)
 })
 
 test.each(['raft', 'pbft'])('the built-in mode %s is no protocol of a user', async (name) => {

@@ -15,6 +15,20 @@ function inputs() {
 
 test.each([
   ['explore --mode ./protocols/tickets.js', 1, 'given out twice'],
+  ['sim --mode ./protocols/evict-timer.js --seeds 1..2', 1, 'linearizable'],
+  ['sim --mode ./protocols/misspelt-event.js --seeds 1..4', 4, '[rule-never-judged]'],
+  ['explore --mode ./protocols/misspelt-event.js', 4, '[rule-never-judged]'],
+  ['sim --mode ./protocols/sorting-rule.js --seeds 1', 1, 'read-only'],
+  ['explore --mode ./protocols/sorting-rule.js', 1, 'read-only'],
+  ['sim --mode ./protocols/silent-after-restart.js --seeds 1..4', 1, 'eachNode'],
+  ['sim --mode ./protocols/declared.js --seeds 1..4', 0, '4 valid'],
+  ['sim --mode ./protocols/declared.js --seeds 1..4 --set peeks=false', 4, '[operation-never-succeeded]'],
+  ['explore --mode ./protocols/declared.js --set peeks=false', 4, '[operation-never-succeeded]'],
+  ['sim --mode ./protocols/declared.js --seeds 1..4 --set emits=false', 4, '"tickets are numbers" had nothing to judge'],
+  ['run labs/not-watched.md --simulated', 1, 'held only until'],
+  ['run labs/early-pending-deletes.md --simulated', 1, 'pending-deletes = 0, but'],
+  ['run labs/join-bridge.md --simulated', 1, 'free'],
+  ['run labs/unstated-crash.md --simulated', 1, 'lost its place'],
   ['run labs/excused-rule.md --simulated --set bug=all-lead', 1, 'one leader'],
   ['run labs/may-never-ran.md --simulated', 4, 'before its fault struck'],
   ['run loader/bom.md', 0, 'linearizable: valid'],
@@ -27,6 +41,33 @@ test.each([
 ])('%s exits with %i', async (line, expected, cause) => {
   const { code, out, err } = await runBuilt(line.split(' '), '', inputs())
   expect([code, out + err]).toEqual([expected, expect.stringContaining(cause)])
+})
+
+test.each([
+  ['explore --mode ./protocols/no-write-back.js', 1, 'linearizable'],
+  ['sim --mode ./protocols/declared.js --seeds 1..4 --set lease=80000000', 4, '[timer-not-outlasted]'],
+])('after a longer search, %s exits with %i', { tags: 'deep', timeout: 300_000 }, async (line, expected, cause) => {
+  const { code, out, err } = await runBuilt(line.split(' '), '', inputs())
+  expect([code, out + err]).toEqual([expected, expect.stringContaining(cause)])
+})
+
+test('the shards of sim get no warning for a rule that had nothing to judge, but their join does', async () => {
+  const dir = inputs()
+  for (const part of [1, 2]) {
+    const line = `sim --mode ./protocols/declared.js --seeds 1..4 --set emits=false --shard ${part}/2 --json ${part}.json`
+    expect((await runBuilt(line.split(' '), '', dir)).code).toBe(0)
+  }
+  expect((await runBuilt(['join', '1.json', '2.json'], '', dir)).code).toBe(4)
+})
+
+test.each([
+  ['ticket\nrestart n1\nticket', 1],
+  ['ticket\nticket', 0],
+])('the lab that is saved from the session %j keeps its checks, and exits with %i', async (commands, expected) => {
+  const dir = inputs()
+  await runBuilt(['--simulated', '--seed', '1', '--mode', './protocols/tickets.js'], `${commands}\nsave saved.md\n`, dir)
+  expect(readFileSync(join(dir, 'saved.md'), 'utf8')).not.toContain('checks: none')
+  expect((await runBuilt(['run', 'saved.md', '--simulated'], '', dir)).code).toBe(expected)
 })
 
 describe('a result file', () => {

@@ -54,7 +54,10 @@ describe('a protocol whose timeouts no timer shows', { timeout: 600_000 }, () =>
   })
 })
 
-test('a timer is outlasted at the length that the settings give it, or else is named', { tags: 'deep', timeout: 600_000 }, async () => {
+test('a timer is outlasted at the length that the settings give it, also beyond the usual limit', {
+  tags: 'deep',
+  timeout: 600_000,
+}, async () => {
   const edit = (source) =>
     source
       .replace("me.every('tick', TICK_MS)", "$&; me.after('expiry', me.settings.expiry)")
@@ -63,5 +66,5 @@ test('a timer is outlasted at the length that the settings give it, or else is n
   const dir = folderWith('standby', 'none', edit)
   const [short, long] = [await chaos(dir, `${ONE_ROUND} --set expiry=25000`), await chaos(dir, `${ONE_ROUND} --set expiry=300000`)]
   expect([short.code, short.longestMs[0] > 50_000, short.notes], short.err).toEqual([0, true, ['unseen-timeouts']])
-  expect([long.code, long.notes], long.err).toEqual([0, ['timer-not-outlasted', 'unseen-timeouts']])
+  expect([long.code, long.longestMs[0] > 300_000], long.err).toEqual([0, true])
 })

@@ -16,7 +16,7 @@ for (const [mode, lines, codes] of [
   ['raft', ['> put a 1', '> sleep n2 3', '> wake asleep'], ['sleep-number']],
   ['raft', ['> put a 1', '> after 1s sleep 2', '> wait 2s'], ['sleep-number']],
   ['raft', ['> sleep n2', '> sleep 3 for=1s', '> wait 2s'], []],
-  ['dynamo', [PARTITION, '> join n5', '> wait 5s'], ['join-bridges-partition']],
+  ['dynamo', [PARTITION, '> join n5', '> wait 5s'], []],
   ['dynamo', ['> join n5'], []],
 ]) {
   const result = add(labOf(mode, lines))

@@ -78,7 +78,8 @@ describe('rules of liveness', () => {
     const atEnd: Definition['atEnd'] = {
       converges: (world) => ['x', 'y', 'z'].every((key) => new Set(world.all(n).map(({ disk }) => disk.values[key]?.value)).size === 1),
     }
-    const { finding, counts } = search(await modeOf({ roles: { n }, nodes: 3, operations: ['put'], checks: [], atEnd }), 3000, 'none', 1)
+    // Whether a replay keeps the damage is chance. Sixteen searches needed 450 to 7,700 runs.
+    const { finding, counts } = search(await modeOf({ roles: { n }, nodes: 3, operations: ['put'], checks: [], atEnd }), 20_000, 'none', 1)
     expect(counts.refused).toBeGreaterThan(0)
     expect(finding?.violation.invariant).toBe('converges')
   })

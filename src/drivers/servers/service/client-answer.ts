@@ -18,7 +18,6 @@ export interface ExpectedAnswer {
 }
 
 const MAX_ERROR_LENGTH = 200
-const ROLLBACK_WORDS = /conflict|deadlock|serializ(?:ation|e access)/i
 
 /**
  * Returns the outcome, or a phrase that follows "the client program" and says how the line breaks the protocol.
@@ -61,9 +60,8 @@ export function parseAnswer(
   return needsNewValue ? `answered "${f}" without the new "value" of the key, which the checks need` : { outcome: type }
 }
 
-/** A database may roll back any write for a conflict. A client of `txn` may pass on its server's words for that. */
+/** A database may roll back any write for a conflict. */
 function isRollback(f: string, error: unknown): boolean {
-  if (f === 'txn') return typeof error === 'string' && ROLLBACK_WORDS.test(error)
   return error === 'conflict' && !READ_OPERATIONS.includes(f)
 }
 

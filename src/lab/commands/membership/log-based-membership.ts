@@ -12,7 +12,6 @@ import { addNode } from '../../run/membership/node-lifecycle.ts'
 import {
   errorCodeOf,
   errorReasonOf,
-  joined,
   refuseExistingNode,
   resolveJoiningNode,
   retireUnderLock,
@@ -54,13 +53,11 @@ async function join(
   })
   const result = await requestChange(scope, 'join', node, timeoutMs, standby)
   if (result.outcome === 'ok')
-    return joined(
-      scope,
-      node,
+    return ok(
       `${node} ${standby ? 'gets the log and does not vote; to make it a voter: promote' : 'joined and votes; undo: leave'} ${node}`,
     )
   // The outcome is unknown, so keep the new process running: if the join took effect, the other nodes rely on it.
-  if (result.outcome === 'info') return unconfirmedChange(scope, 'join', node, result)
+  if (result.outcome === 'info') return unconfirmedChange('join', node, result)
   await retireUnderLock(run, node)
   return fail(errorCodeOf(result), errorReasonOf(result))
 }
@@ -74,7 +71,7 @@ async function leave(
   if (run.cluster.ids.length === 1) throw new Refusal(`${node} is the only remaining node, so it cannot leave`)
   const result = await requestChange(scope, name, node, timeoutMs)
   if (result.outcome === 'fail') return fail(errorCodeOf(result), errorReasonOf(result))
-  if (result.outcome === 'info') return unconfirmedChange(scope, 'removal', node, result)
+  if (result.outcome === 'info') return unconfirmedChange('removal', node, result)
   if (stays === true) return ok(`${node} left, and its process is still running; to stop it: leave ${node}`)
   await retireUnderLock(run, node)
   return ok(`${node} left; undo: join ${node}`)

@@ -3,14 +3,14 @@
 import type { MembershipCommand } from '../../../language/command-ast.ts'
 import type { EndpointId, OperationResult } from '../../../protocol/machine.ts'
 import { type CommandScope, resolveOneNode } from '../../context/command-context.ts'
-import { type CommandOutcome, fail, Refusal } from '../../run/command-outcome.ts'
-import { addNode } from '../../run/membership/node-lifecycle.ts'
+import { type CommandOutcome, fail, ok, Refusal } from '../../run/command-outcome.ts'
+import { addNode, bestConnected } from '../../run/membership/node-lifecycle.ts'
 import { executeLogBasedMembership } from './log-based-membership.ts'
 import {
   errorCodeOf,
   errorReasonOf,
   findLiveNodeExcept,
-  joined,
+  liveNodesExcept,
   refuseExistingNode,
   refuseInvalidClusterSize,
   resolveJoiningNode,
@@ -52,16 +52,19 @@ async function join(
   const first = await run.turns.runExclusive([node], async () => {
     if (!hasProcess) refuseExistingNode(scope, node)
     refuseInvalidClusterSize(scope, run.cluster.ids.length + (hasProcess ? 0 : 1), `${node} cannot join`)
-    const seedId = seed === null ? findLiveNodeExcept(scope, [node]) : await seedNode(scope, await resolveOneNode(scope, seed, 'seed='))
-    if (seedId === null) throw new Refusal('no running node can handle the join request. Restart or wake a node first')
+    const seedId =
+      seed === null
+        ? bestConnected(run.plan, liveNodesExcept(run, [node]))
+        : await seedNode(scope, await resolveOneNode(scope, seed, 'seed='))
+    if (seedId === undefined) throw new Refusal('no running node can handle the join request. Restart or wake a node first')
     run.membership.leaving.cancel(node, 'back')
-    if (!hasProcess) await addNode(run, node)
+    if (!hasProcess) await addNode(run, node, seed === null && run.plan.zones !== null ? undefined : seedId)
     return seedId
   })
   const { result, through } = await joinThrough(scope, node, first, seed === null ? MAX_SEEDS : 1, timeoutMs)
-  if (result.outcome === 'ok') return joined(scope, node, `${node} joined through ${through}; undo: leave ${node}`)
+  if (result.outcome === 'ok') return ok(`${node} joined through ${through}; undo: leave ${node}`)
   // The outcome is unknown, so keep the new process running: if the join took effect, the other nodes rely on it.
-  if (result.outcome === 'info') return unconfirmedChange(scope, 'join', node, result)
+  if (result.outcome === 'info') return unconfirmedChange('join', node, result)
   if (!hasProcess) await retireUnderLock(run, node)
   return fail(errorCodeOf(result), errorReasonOf(result))
 }

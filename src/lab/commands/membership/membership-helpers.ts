@@ -3,8 +3,7 @@
 import { isNode } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId, OperationResult } from '../../../protocol/machine.ts'
 import type { CommandScope } from '../../context/command-context.ts'
-import { withReportedNote } from '../../context/reported-note.ts'
-import { type CommandOutcome, ok, Refusal, unknown } from '../../run/command-outcome.ts'
+import { type CommandOutcome, Refusal, unknown } from '../../run/command-outcome.ts'
 import { retireNode } from '../../run/membership/node-lifecycle.ts'
 import type { Run } from '../../run/run.ts'
 
@@ -16,24 +15,6 @@ export function retireUnderLock(run: Run, node: EndpointId): Promise<void> {
   return run.turns.runExclusive([node], async () => {
     if (run.cluster.ids.includes(node)) await retireNode(run, node)
   })
-}
-
-/** The outcome of a `join` that succeeded. */
-export function joined(scope: CommandScope, node: EndpointId, text: string): CommandOutcome {
-  return withBridgeNote(scope, node, ok(text))
-}
-
-/** A new node is on no side of a partition or cut, so the note says if it connects two sides. */
-export function withBridgeNote(scope: CommandScope, node: EndpointId, outcome: CommandOutcome): CommandOutcome {
-  const { plan, cluster } = scope.run
-  const reached = cluster.ids.filter((id) => id !== node && plan.isLinked(node, id))
-  for (const one of reached) {
-    const other = reached.find((id) => id !== one && !plan.isLinked(one, id))
-    if (other === undefined) continue
-    const message = `${node} reaches both ${one} and ${other}, so data can cross the network fault`
-    return withReportedNote(scope, outcome, { code: 'join-bridges-partition', message })
-  }
-  return outcome
 }
 
 /** Returns the id of the node to join. A variable is not resolved as a node set, because that would reject a node that has left. */
@@ -52,8 +33,12 @@ export function refuseExistingNode({ run }: CommandScope, node: EndpointId): voi
 }
 
 export function findLiveNodeExcept({ run }: CommandScope, excluded: readonly EndpointId[]): EndpointId | null {
-  const found = run.views().find(({ id, state }) => state === 'live' && !excluded.includes(id) && !run.membership.leaving.isDraining(id))
-  return found?.id ?? null
+  return liveNodesExcept(run, excluded)[0] ?? null
+}
+
+export function liveNodesExcept(run: Run, excluded: readonly EndpointId[]): readonly EndpointId[] {
+  const live = run.views().flatMap(({ id, state }) => (state === 'live' ? id : []))
+  return live.filter((id) => !excluded.includes(id) && !run.membership.leaving.isDraining(id))
 }
 
 export function refuseInvalidClusterSize({ run }: CommandScope, nodes: number, action: string): void {
@@ -70,14 +55,8 @@ export function errorReasonOf({ why = 'no answer in time' }: OperationResult): s
 }
 
 /** Returns the answer to a join or removal whose outcome is unknown. */
-export function unconfirmedChange(
-  scope: CommandScope,
-  change: 'join' | 'removal',
-  node: EndpointId,
-  result: OperationResult,
-): CommandOutcome {
+export function unconfirmedChange(change: 'join' | 'removal', node: EndpointId, result: OperationResult): CommandOutcome {
   const state = `the ${change} of ${node} is not confirmed yet, so its process keeps running`
   const undo = change === 'join' ? `; undo: leave ${node}` : ''
-  const outcome = unknown(errorCodeOf(result), `${state}: ${errorReasonOf(result)}${undo}`)
-  return change === 'join' ? withBridgeNote(scope, node, outcome) : outcome
+  return unknown(errorCodeOf(result), `${state}: ${errorReasonOf(result)}${undo}`)
 }

@@ -12,7 +12,7 @@ import { type CommandOutcome, fail, ok, Refusal, unknown } from '../../run/comma
 import { addNode, retireNode } from '../../run/membership/node-lifecycle.ts'
 import type { Run } from '../../run/run.ts'
 import { failureOutcome, invokeOperation } from '../data-commands.ts'
-import { errorReasonOf, withBridgeNote } from './membership-helpers.ts'
+import { errorReasonOf } from './membership-helpers.ts'
 
 /**
  * Timeout of a command that adds servers. It is as long as that of `join`, since the servers must elect a leader and receive their data.
@@ -46,10 +46,10 @@ export async function executeAdministration(
   const advice = started.length === 0 ? '' : '; to make sure, type the command again'
   const subject = first === '' ? (result.node ?? '') : first
   const note = result.note === undefined ? '' : `; ${result.note}`
-  const outcome =
+  return (
     failureOutcome(run.mode, result, timeoutMs, `; it may still happen${startedText}${advice}`) ??
     ok(`${spec.formatSuccess(subject, second ?? '')}${startedText}${note}`)
-  return started[0] === undefined ? outcome : withBridgeNote(scope, started[0], outcome)
+  )
 }
 
 /** Starts the `wanted` servers that are not yet running: either all of them start, or none does. Resolves to the ids that it started. */

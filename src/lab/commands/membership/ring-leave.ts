@@ -49,7 +49,7 @@ export async function executeLeave(scope: CommandScope, command: LeaveCommand): 
     run.membership.leaving.forget(node)
     return fail(errorCodeOf(result), errorReasonOf(result))
   }
-  if (!run.membership.leaving.isDraining(node)) return unconfirmedChange(scope, 'removal', node, result)
+  if (!run.membership.leaving.isDraining(node)) return unconfirmedChange('removal', node, result)
   const waits = `${node} waits for ${run.membership.leaving.waitsFor(node)}`
   return unknown(errorCodeOf(result), `${waits}; it will stop when other nodes have copied its data; undo: join ${node}`)
 }

@@ -11,7 +11,7 @@ import { type CommandOutcome, ok, Refusal, unknown } from '../../run/command-out
 import { addNode } from '../../run/membership/node-lifecycle.ts'
 import type { Run } from '../../run/run.ts'
 import { numberOfSeed, operatorOf, refuseOtherRole, resolveOtherNode, runAction, runningPeers } from '../action-command.ts'
-import { joined, resolveJoiningNode, retireUnderLock } from './membership-helpers.ts'
+import { resolveJoiningNode, retireUnderLock } from './membership-helpers.ts'
 
 const DEFAULT_TIMEOUT_MS = 120_000
 const RETRY_MS = 1_000
@@ -41,7 +41,7 @@ export async function executeServiceMembership(scope: CommandScope, command: Mem
     using stop = new LinkedAbortSignal(scope.signal, run.ending, overdue.signal)
     try {
       const change = { run, node, other, signal: stop.signal }
-      if (isJoin) return (await join(change)) ?? joined(scope, node, `${node} joined; undo: leave ${node}`)
+      if (isJoin) return (await join(change)) ?? ok(`${node} joined; undo: leave ${node}`)
       return (await leave(change)) ?? ok(`${node} left, and its data are deleted; undo: join ${node}`)
     } finally {
       cancel()

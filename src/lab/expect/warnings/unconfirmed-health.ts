@@ -63,7 +63,10 @@ export async function testAssumedClaims({ run, session }: Scope, { restartsNodes
   if (claims.length === 0) return
   const hasSucceeded = await tryWrite(run)
   for (const { assumption } of claims) assumption.isConfirmed = true
-  if (hasSucceeded) session.refutedClaims.push(...claims)
+  for (const { text, line, assumption } of hasSucceeded ? claims : []) {
+    const why = `held only by the lab's prediction (${assumption.why}), but a write succeeded under the same faults`
+    session.refutedClaims.push({ text, line, why })
+  }
 }
 
 /**

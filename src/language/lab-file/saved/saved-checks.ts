@@ -1,4 +1,4 @@
-/** Decides whether a saved lab has the mode's final checks. It has them only if the session gives reason to expect that they pass. */
+/** Decides whether a saved lab has the mode's final checks. It has them unless it states a violation, or they have nothing to judge. */
 import { NOTHING_LOST } from '../../../models/id-workload.ts'
 import type { Mode } from '../../../protocol/mode.ts'
 import { innermostCommand, isDataCommand } from '../../command-classification.ts'
@@ -16,11 +16,11 @@ export function savedChecksOf(steps: readonly SavedStep[], end: SessionEnd | und
   if (end.violations.length > 0) return { areOn: false, caveats: [] }
   if (checks.includes(NOTHING_LOST) && onlyReadsKeys(steps, end))
     return { areOn: false, caveats: ['The lab has no final checks, since no write was acknowledged.'] }
-  if (end.unjudgedChecks.length === 0) return { areOn: true, caveats: [] }
-  const names = end.unjudgedChecks.join(' and ')
+  if (end.idleChecks.length === 0) return { areOn: true, caveats: [] }
+  const names = end.idleChecks.join(' and ')
   return {
     areOn: false,
-    caveats: [`The lab has no final checks, since you have not seen ${names} pass. To keep them, type "check" first.`],
+    caveats: [`The lab has no final checks, since the session gave ${names} nothing to judge.`],
   }
 }
 

@@ -46,8 +46,8 @@ export interface SessionEnd {
   readonly seen: SeenCluster
   /** The checks that were seen to be violated. */
   readonly violations: readonly string[]
-  /** The mode's final checks that may have nothing to judge, since none was seen to pass. */
-  readonly unjudgedChecks: readonly string[]
+  /** The mode's final checks that had nothing to judge. */
+  readonly idleChecks: readonly string[]
   /** The mode's checks that read the nodes' state. */
   readonly stateChecks: readonly string[]
 }

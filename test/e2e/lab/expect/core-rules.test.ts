@@ -55,8 +55,8 @@ describe('a wait that expect adds leaves time for', () => {
     ['a load', RAFT, 'load start for=3s; kill follower; expect leaders = 1; mark; wait 500ms; expect acked > 0'],
   ]
   for (const [name, front, steps] of everyNth(5, cases))
-    testSteps(name, front, steps, ({ status, failed, notes }) => {
-      expect([status, failed, notes.includes('not-watched')]).toEqual(['passed', undefined, true])
+    testSteps(name, front, steps, ({ status, failed }) => {
+      expect([status, failed]).toEqual(['passed', undefined])
     })
 })
 
@@ -96,13 +96,6 @@ describe('results', () => {
     expect(aboveSections).toContain('at most one leader in each term')
   })
 
-  test('print "not-watched" for a lab that passed only if they are verbose', { tags: 'deep' }, async () => {
-    const printed = async (...flags) =>
-      (await runBuilt(['run', join(FOLDER, 'c1-request-ends-the-watch.md'), '--simulated', '--seed', '1', ...flags], '', freshFolder())).out
-    expect(await printed()).not.toContain('[not-watched]')
-    expect(await printed('--reporter', 'verbose')).toContain('[not-watched]')
-  })
-
   testSteps('have no wait for the health after a load', RAFT, 'load start; wait 1s; load stop; expect healthy', ({ suite }) =>
     expect([suite.status, suite.cases[0].commands.at(-1).facts?.waitedFor]).toEqual(['passed', undefined]),
   )
@@ -123,8 +116,8 @@ describe('results', () => {
 
   for (const file of quickOr([], ['c1-request-ends-the-watch.md', 'c2-stale-after-restart.md'])) {
     const result = add(readFileSync(join(FOLDER, file), 'utf8'))
-    test(`say that ${file} is not watched`, async () => {
-      expect(outcomeOf(await result())).toMatchObject({ status: 'passed', notes: ['not-watched'] })
+    test(`do not pass ${file}, whose watch was cut short`, async () => {
+      expect(['failed', 'unknown']).toContain(outcomeOf(await result()).status)
     })
   }
 

@@ -171,13 +171,6 @@ describe('a similar lab that is right passes', () => {
   )
 
   passes(
-    'a claim that cannot wait for a request gets a note',
-    THREE,
-    ['put a 1', 'let old = leader', 'cut $old | followers', 'put a 2 &', '=*', '!expect role($old) = leader', 'wait 1s'],
-    ({ suite, line }) => expect(suite.notes).toMatchObject([{ code: 'not-watched', line }]),
-  )
-
-  passes(
     'only a claim that held before the change waits, and its answer names the change',
     THREE,
     ['put a 1', 'let old = leader', 'kill follower', 'expect failed = 1', 'expect leader = $old', 'expect leaders = 1'],
