@@ -78,11 +78,18 @@ function checkElements(operations: readonly HistoryOperation[], elements: readon
 }
 
 /** The errors that mean an empty queue: none, Jepsen's keywords, and the exceptions of Python and Java. Any other may be about something else. */
-const EMPTY_QUEUE_ERRORS = /^(?::?empty|:?exhausted|queue\.Empty|(?:java\.util\.)?NoSuchElementException|)$/i
+const EMPTY_QUEUE_CODES = ['', 'empty', 'exhausted', 'queue.empty', 'nosuchelementexception', 'java.util.nosuchelementexception']
+/** Jepsen gives an error with details as a list that begins with its keyword, as in `[:empty "n1"]`. */
+const FIRST_OF_LIST = /^\[\s*(?:"([^"]+)"|([^\s,\]]+))/
 
 /** Whether a dequeue returned nothing or failed because the queue was empty. */
 export function foundQueueEmpty({ outcome, completion }: HistoryOperation): boolean {
-  return outcome === 'fail' ? EMPTY_QUEUE_ERRORS.test(completion?.error ?? '') : outcome === 'ok' && completion?.value == null
+  return outcome === 'fail' ? EMPTY_QUEUE_CODES.includes(codeOf(completion?.error ?? '')) : outcome === 'ok' && completion?.value == null
+}
+
+function codeOf(error: string): string {
+  const [, quoted, bare] = FIRST_OF_LIST.exec(error) ?? []
+  return (quoted ?? bare ?? error).replace(/^:/, '').toLowerCase()
 }
 
 /** Returns how many dequeues can be matched with a distinct enqueue that was invoked before they completed. */

@@ -48,6 +48,7 @@ export async function checkTransactionBytes(
   }
   for (const { event, line, hasTime } of recorded) builder.add(event, line, hasTime)
   const table = builder.finish()
+  if (!isFromLab) builder.orderEqualTimes()
   const clientOf = new Map([...clients].map(([process, client]) => [stream.finalProcess(process), client]))
   for (const [transaction, process] of table.process.entries()) table.process[transaction] = stream.finalProcess(process)
   const result = checkTable(table, options, (transaction, isInvoke): HistoryEvent => {

@@ -1,8 +1,10 @@
 /** Validates the events of a history one at a time and stores them in a TransactionTable. It keeps only the pending invocations. */
+
 import { BadHistory } from '../../history/bad-history-error.ts'
 import type { HistoryEvent } from '../../history/event-types.ts'
 import { Literal } from '../../history/formats/syntax/edn-values.ts'
 import { IntColumn, NONE } from '../int-column.ts'
+import { ranksByTime } from './tie-ranks.ts'
 import { FINAL_WRITE, INFO, INTERMEDIATE_WRITE, OK, OUTCOMES, READ, TransactionTable } from './transaction-table.ts'
 import { keyText, shortText, valueText } from './transaction-text.ts'
 import type { TransactionKind } from './types.ts'
@@ -22,6 +24,8 @@ export class TableBuilder {
   readonly #processTimes = new Map<number, number>()
   #position = -1
   #latestTime = Number.NEGATIVE_INFINITY
+  #latestAnswerTime = Number.NEGATIVE_INFINITY
+  #hasStartInTie = false
   #firstUntimedLine = NONE
   #firstBackwardLine = NONE
 
@@ -72,7 +76,15 @@ export class TableBuilder {
     return table
   }
 
-  #observeTime({ process, time }: TransactionEvent, line: number): void {
+  /** Call after `finish`, for a file that no lab has recorded. Its lines need not show which of two events with one time came first. */
+  orderEqualTimes(): void {
+    const mayHaveTie = this.#hasStartInTie || this.#table.isOrderedByTime
+    if (mayHaveTie && this.#firstUntimedLine === NONE) this.#table.ranks = ranksByTime(this.#table, this.#position + 1)
+  }
+
+  #observeTime({ type, process, time }: TransactionEvent, line: number): void {
+    this.#hasStartInTie ||= type === 'invoke' && time === this.#latestAnswerTime
+    if (type !== 'invoke') this.#latestAnswerTime = time
     if (time < this.#latestTime) {
       this.#table.isOrderedByTime = true
       if (this.#firstBackwardLine === NONE && time < (this.#processTimes.get(process) ?? time)) this.#firstBackwardLine = line

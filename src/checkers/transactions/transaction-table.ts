@@ -45,6 +45,8 @@ export class TransactionTable {
 
   /** Whether real-time order comes from the timestamps, because they contradict the order of the events. */
   isOrderedByTime = false
+  /** By position: the place of each event in real time. Set for a file with equal times. */
+  ranks: Uint32Array | null = null
   /** Whether several transactions begin on one line of the file, so that line numbers cannot name them. */
   sharesLines = false
   /** Null for a history file, whose transactions are named by their lines and whose values are shown as they are written there. */
@@ -92,10 +94,12 @@ export class TransactionTable {
 
   /** One transaction precedes another in real time if its `endOf` is less than the other's `beginOf`. */
   beginOf(transaction: number): number {
+    if (this.ranks !== null) return this.ranks[this.invokePosition.get(transaction)] ?? NONE
     return this.isOrderedByTime ? (this.invokeTime[transaction] ?? 0) : this.invokePosition.get(transaction)
   }
 
   endOf(transaction: number): number {
+    if (this.ranks !== null) return this.ranks[this.completionPosition.get(transaction)] ?? NONE
     return this.isOrderedByTime ? (this.completionTime[transaction] ?? 0) : this.completionPosition.get(transaction)
   }
 }

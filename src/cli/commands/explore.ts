@@ -88,6 +88,7 @@ export async function exploreCommand(
       (warning) => seeds === null || warning !== NOTHING_JUDGED,
     )
     const code = reportWarnings(seeds?.code ?? outcome.code, own, { strict, print })
+    if (seeds !== null && code === exit.passed) print('passed   no violation in the search, or in the seeds')
     const warnings = [...(seeds?.warnings ?? []), ...own]
     if (json !== undefined) {
       const report = {

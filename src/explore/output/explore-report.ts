@@ -30,7 +30,7 @@ const STATUSES = new Map<number, ExploreReport['status']>([
 ])
 
 export function describeIncomplete({ depth }: IncompleteSearch): string {
-  return `The search is incomplete beyond ${plural(depth, 'step')}. Use "splitbrain chaos" to test longer runs`
+  return `The search is incomplete beyond ${plural(depth, 'step')}`
 }
 
 export function exploreReportOf(mode: string, bug: string, { code, failure, incomplete, warnings = [] }: ExploreOutcome): ExploreReport {

@@ -9,7 +9,7 @@ import { exit } from '../../util/exit-code-table.ts'
 import { commandHint } from '../../util/io/command-hint.ts'
 import { plural } from '../../util/plural.ts'
 import { parseSeedRange } from '../../util/seed-range.ts'
-import { gapsOf, mayCloseWithMoreSeeds, SEEDS_FOR_EVIDENCE } from '../../verdict/protocol-evidence.ts'
+import { type EvidenceGap, gapsOf, mayCloseWithMoreSeeds, SEEDS_FOR_EVIDENCE } from '../../verdict/protocol-evidence.ts'
 import { describeFailure, explainRule } from '../invariants/rule-meanings.ts'
 import { explainStuckSeed } from '../liveness/stall-explanation.ts'
 import { runWithPauses } from '../runner/interruptible.ts'
@@ -122,10 +122,11 @@ export async function runSimCommand(args: SimCommandArgs): Promise<number> {
     },
   })
   const extent = args.shard !== undefined || from === to ? 'part' : 'sample'
-  const lacksEvidence = simExitCode(summary) === exit.passed && mayCloseWithMoreSeeds(gapsOf(summary.remarks, extent))
+  const gaps = gapsOf(summary.remarks, extent)
+  const lacksEvidence = simExitCode(summary) === exit.passed && mayCloseWithMoreSeeds(gaps)
   if (lacksEvidence && total < SEEDS_FOR_EVIDENCE) {
     const more = `${from}..${from + SEEDS_FOR_EVIDENCE - 1}`
-    print(`sim: the seeds ${from}..${to} leave a rule, an operation or a timer untested, so the seeds ${more} run in their place`)
+    print(`sim: the seeds ${from}..${to} leave ${gaps.map(subjectOfGap).join(', ')} untested, so the seeds ${more} run in their place`)
     return runSimCommand({ ...args, seeds: more })
   }
   const simReport = simReportOf({ ...about, seeds: `${from}..${to}`, ...counted(summary.totals.situations) }, summary)
@@ -186,6 +187,12 @@ function findSimSettingsProblem({ names, validate }: SimSettings, given: Setting
     if (error instanceof RangeError) return error.message
     throw error
   }
+}
+
+function subjectOfGap(gap: EvidenceGap): string {
+  if ('rule' in gap) return `the rule "${gap.rule}"`
+  if (gap.kind === 'operation') return `the operation ${gap.f}`
+  return gap.kind === 'timer' ? `the timer ${gap.name}` : 'the protocol'
 }
 
 function traceSeed(options: SimOptions, args: SimCommandArgs): number {

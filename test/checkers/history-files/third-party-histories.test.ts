@@ -38,7 +38,7 @@ test.each<[string, string]>([
   ['empty reply from server', 'unknown'],
   [':empty', 'invalid'],
   ['exhausted', 'invalid'],
-  ['nothing to dequeue', 'invalid'],
+  ['nothing to dequeue', 'unknown'],
   ['java.util.NoSuchElementException', 'invalid'],
 ])('a dequeue that failed with %s: the queue is %s', async (error, verdict) => {
   const asked = lines(...done(0, 'enqueue', 1), ...done(0, 'enqueue', 2), ...done(0, 'dequeue', 2), [1, 'invoke', 'dequeue'])

@@ -96,3 +96,19 @@ test.each([
 ])('%s needs an answer that shows a write: %j is %s', async (model, operations, verdict) => {
   expect(await verdictOf(operations, model)).toBe(verdict)
 })
+
+test.each([
+  [1, 'valid'],
+  [0, 'invalid'],
+])('a transaction of process %i that misses the append of process 0 which ends as it begins is %s', async (reader, verdict) => {
+  const txn = (process, step, from, to) => [
+    { process, type: 'invoke', f: 'txn', value: [step[0] === 'r' ? ['r', 'x', null] : step], time: from },
+    { process, type: 'ok', f: 'txn', value: [step], time: to },
+  ]
+  const [write, read, later] = [txn(0, ['append', 'x', 1], 1, 2), txn(reader, ['r', 'x', []], 2, 3), txn(2, ['r', 'x', [1]], 4, 5)]
+  for (const events of [
+    [write, read, later],
+    [later, write, read],
+  ])
+    expect(await verdictOfEvents(events.flat(), 'list-append')).toBe(verdict)
+})
