@@ -78,7 +78,7 @@ const IDLE_RULES = `checks: ['linearizable'],
 
 describe.each([SIM, EXPLORE, ...deepOnly(CHAOS)])('%s', LONG, (command) => {
   test('has no verdict if no check or rule has anything to judge', async () => {
-    expect(await outcomeOf(command, folderWith(IDLE_RULES))).toEqual(WARNED)
+    expect(await outcomeOf(command, folderWith(IDLE_RULES))).toEqual([4, expect.arrayContaining(['nothing-judged'])])
   })
 
   test('passes with one assertion', async () => {
@@ -95,9 +95,9 @@ describe.each([SIM, EXPLORE, ...deepOnly(CHAOS)])('%s', LONG, (command) => {
 })
 
 describe('explore', LONG, () => {
-  test('has no verdict if every operation fails', async () => {
+  test('fails by its seeds if every operation fails', async () => {
     const dir = folderWith('always: { alone: (world) => world.all().length === 1 }', "me.fail(op, 'closed')")
-    expect(await outcomeOf(EXPLORE, dir)).toEqual([4, ['load-without-success']])
+    expect(await outcomeOf(EXPLORE, dir)).toEqual([1, []])
   })
 
   test.each([

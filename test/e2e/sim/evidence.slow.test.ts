@@ -25,7 +25,7 @@ describe('a refusal that lasts', LONG, () => {
   test.each(sampled(2, BUGS))('breaks recovers for %s in a saved schedule, but not under the earlier rules', async (_, __, bug) => {
     const saved = readFileSync(join(folder, `${bug}.schedule`), 'utf8')
     expect(await run(`sim --schedule ${bug}.schedule`)).toMatchObject({ code: 1, out: expect.stringContaining('recovers') })
-    writeFileSync(join(folder, 'earlier.schedule'), saved.replace('livenessRules 4', 'livenessRules 3'))
+    writeFileSync(join(folder, 'earlier.schedule'), saved.replace('livenessRules 5', 'livenessRules 3'))
     expect((await run('sim --schedule earlier.schedule')).code).toBe(0)
   })
 

@@ -13,7 +13,7 @@ const exitCode = async (flags: string): Promise<number> => (await runBuilt(`sim 
 test('a key that stays locked fails while another works, but not in a schedule under the earlier rules', async () => {
   expect(await exitCode('--mode ./stuck-key.js --seeds 2 --minimise --save key.schedule')).toBe(1)
   expect(await exitCode('--schedule key.schedule')).toBe(1)
-  edit('key.schedule', 'earlier.schedule', 'livenessRules 4', 'livenessRules 2')
+  edit('key.schedule', 'earlier.schedule', 'livenessRules 5', 'livenessRules 2')
   expect(await exitCode('--schedule earlier.schedule')).toBe(0)
   expect(await exitCode('--mode ./stuck-key.js --seeds 1..4 --jobs 1 --set fixed=true')).toBe(0)
 })

@@ -69,7 +69,7 @@ test('an operation that needs all nodes breaks progress, but not in a schedule o
 }, async () => {
   expect((await run('sim --mode ./waits-for-all.ts --seeds 17 --minimise --save all.schedule')).code).toBe(1)
   expect((await run('sim --schedule all.schedule')).code).toBe(1)
-  write('earlier.schedule', read('all.schedule').replace('start livenessRules 4\n', ''))
+  write('earlier.schedule', read('all.schedule').replace('start livenessRules 5\n', ''))
   expect((await run('sim --schedule earlier.schedule')).code).toBe(0)
 
   const rules = (progress: string): string => `{ nodes: 3, operations: { hello: {}, census: {} }, progress: { quorum: 2, ${progress} } }`
