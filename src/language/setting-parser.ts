@@ -2,6 +2,7 @@
 
 import { isAppSetting, NEEDS_REAL_SERVERS } from '../application/app-spec.ts'
 import { MODE_NAMES, modeWithSynonym, namesMode } from '../modes/mode-table.ts'
+import { CAPACITY_SETTINGS, hasCapacity } from '../protocol/capacity.ts'
 import { initialNodeIds } from '../protocol/endpoint-ids.ts'
 import type { EndpointId } from '../protocol/machine.ts'
 import type { Mode, SettingSpec } from '../protocol/mode.ts'
@@ -87,7 +88,7 @@ export function generalSettings(mode: Mode, modes: readonly Mode[] = [mode]): Se
     { name: 'bug-on', kind: 'nodes', defaultValue: 'all', help: 'the nodes that have the bug' },
     { name: LOAD_RATE, kind: 'text', defaultValue: 'auto', help: 'replaces the rate of each "load start", such as 500/s; for a matrix' },
   ]
-  return [...settings.map((setting) => ({ ...setting, live: false })), ...ZONE_SETTINGS]
+  return [...settings.map((setting) => ({ ...setting, live: false })), ...ZONE_SETTINGS, ...(hasCapacity(mode) ? CAPACITY_SETTINGS : [])]
 }
 
 export function allSettings(mode: Mode, modes?: readonly Mode[]): Setting[] {
@@ -254,6 +255,9 @@ function normalise(setting: Setting, value: string, column: number): string {
     }
     case 'names':
       return hasOnlyNames(value) ? uniteNames(value) : reject(PASS_ENV_USAGE, column)
+    case 'rate':
+      if (!parseOpsRate(value)) reject(`${setting.name} takes a rate like 100/s or ${setting.keyword}, not "${value}"`, column)
+      return value
     case 'text':
       if (setting.name === LOAD_RATE && value !== 'auto' && parseOpsRate(value) === null)
         reject(`${LOAD_RATE} takes a rate like 500/s, max or auto, not "${value}"`, column)

@@ -150,11 +150,27 @@ export type Input =
       /** The number of times that this endpoint has started, from 1. */
       readonly incarnation: number
     }
-  | { readonly kind: 'message'; readonly from: EndpointId; readonly message: unknown }
+  | { readonly kind: 'message'; readonly from: EndpointId; readonly message: unknown; readonly queue?: QueueState }
   /** Records up to and including position `upTo` of this stream are durable. Positions count from 1 and include recovered records. */
   | { readonly kind: 'stored'; readonly stream: Stream; readonly upTo: number }
   | { readonly kind: 'tick' }
   | { readonly kind: 'control'; readonly control: Control }
+
+/**
+ * Set on a message that a node with a capacity cannot handle now. The machine must refuse a `refused` request. With `doneInUs`, the message
+ * waits in the queue and will come again, so the machine only keeps its sender from repeating it.
+ */
+export type QueueState = 'refused' | { readonly doneInUs: number }
+
+/** What a message costs a node with a capacity. */
+export interface Work {
+  /**
+   * A client's `request` and a `peer-request` may be refused. An `ordered` message only waits for its turn. A `background` message is
+   * handled when its turn begins, so that a large batch does not outlast its sender's timeout.
+   */
+  readonly kind: 'request' | 'peer-request' | 'ordered' | 'background'
+  readonly operations: number
+}
 
 export interface StepInput {
   /** Monotonic time in integer microseconds. A clock drift fault affects this time, but a clock jump fault does not. */
@@ -247,6 +263,8 @@ export interface Machine {
   pendingTimers?(): readonly MachineTimer[]
   /** Returns what the machine is waiting for at `nowUs`, which may be later than its last input. */
   progress?(nowUs: number): NodeProgress
+  /** Returns null for a message that passes the queue, such as a heartbeat. Changes no state. Default: each message is one operation. */
+  workOf?(from: EndpointId, message: unknown): Work | null
   /** How many inputs the machine has ignored, by reason. */
   readonly dropped?: ReadonlyMap<string, number>
 }

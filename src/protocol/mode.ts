@@ -60,6 +60,8 @@ export interface SettingSpec {
     | 'groups'
     | 'counts'
     | 'durations'
+    /** Operations in a second, such as `100/s`. */
+    | 'rate'
     /** Names of environment variables. Each given value adds to the default and to the earlier ones. */
     | 'names'
     /** Free text. The mode must check it in `Mode.validateSettings`. */

@@ -11,7 +11,7 @@ const EXACTLY = 'exactly '
  * program can end with are listed. `unknown user` is therefore a value.
  */
 const FAILURE =
-  /^(?:(?:fail|unknown)(?: ?\*| (?:\w+-[\w-]+|timeout|conflict|exit|error|failed|refused|expired|partial|overloaded|interrupted)(?![\w ]))|refused(?::| ?\*))/
+  /^(?:(?:fail|unknown)(?: ?\*| (?:\w+-[\w-]+|timeout|conflict|exit|error|failed|refused|expired|partial|overloaded|busy|interrupted)(?![\w ]))|refused(?::| ?\*))/
 /** The start of a line that a lab block would not read as an expected answer. */
 const BLOCK_SYNTAX = /^(?:>|`{3}|~{3})/
 

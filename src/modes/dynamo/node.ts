@@ -1,7 +1,18 @@
 /** The Dynamo node's state machine. It builds the components, replays the disk into them, and dispatches each input. */
 
 import { assert, unreachable } from '../../protocol/assert.ts'
-import type { Control, EndpointId, Input, InspectQuery, Machine, MachineTimer, Output, StepInput } from '../../protocol/machine.ts'
+import type {
+  Control,
+  EndpointId,
+  Input,
+  InspectQuery,
+  Machine,
+  MachineTimer,
+  Output,
+  QueueState,
+  StepInput,
+  Work,
+} from '../../protocol/machine.ts'
 import type { NodeMachineOptions } from '../../protocol/mode.ts'
 import type { NodeProgress } from '../../protocol/node-progress.ts'
 import { LiveOptions } from '../shared/settings-reader.ts'
@@ -22,6 +33,7 @@ import { InMemoryReplicaStore } from './storage/replica-store.ts'
 import { createVersioning } from './versions/versioning-schemes.ts'
 import { inspectNode } from './view/inspect-node.ts'
 import { shownNodeState } from './view/shown-state.ts'
+import { workOf } from './work.ts'
 
 /** A timer that fires this late means that the process was paused. */
 const STALL_US = 100_000
@@ -86,6 +98,10 @@ export class DynamoNode implements Machine {
     return this.#kernel.dropped
   }
 
+  workOf(_from: EndpointId, message: unknown): Work | null {
+    return this.#started ? workOf(this.#kernel, message) : null
+  }
+
   inspect(query: InspectQuery): unknown {
     return inspectNode(this.#kernel, this.#copies, query)
   }
@@ -96,7 +112,7 @@ export class DynamoNode implements Machine {
         this.#start(input)
         return
       case 'message':
-        this.#receive(input.from, input.message)
+        this.#receive(input.from, input.message, input.queue)
         return
       case 'stored':
         this.#kernel.markDurable(input.stream, input.upTo)
@@ -137,11 +153,12 @@ export class DynamoNode implements Machine {
     return null
   }
 
-  #receive(from: EndpointId, message: unknown): void {
+  #receive(from: EndpointId, message: unknown, queue: QueueState | undefined): void {
     assert(this.#started, 'start comes before messages')
     const body = parseBody(message)
     if (body === null || from === this.#kernel.id) this.#kernel.drop('malformed')
-    else this.#kernel.receive(from, body)
+    else if (typeof queue === 'object') this.#kernel.onQueued(from, body, queue.doneInUs)
+    else this.#kernel.receive(from, body, queue === 'refused')
   }
 
   #control(control: Control): void {

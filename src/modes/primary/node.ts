@@ -2,7 +2,7 @@
 
 import { assert, unreachable } from '../../protocol/assert.ts'
 import { isNode } from '../../protocol/endpoint-ids.ts'
-import type { Control, EndpointId, Input, InspectQuery, Machine, MachineTimer, Output, StepInput } from '../../protocol/machine.ts'
+import type { Control, EndpointId, Input, InspectQuery, Machine, MachineTimer, Output, StepInput, Work } from '../../protocol/machine.ts'
 import type { NodeMachineOptions } from '../../protocol/mode.ts'
 import { reached } from '../../protocol/situations.ts'
 import { LiveOptions } from '../shared/settings-reader.ts'
@@ -22,6 +22,7 @@ import { situations } from './situations.ts'
 import { inspect } from './status-queries.ts'
 import { recoverFromWal } from './storage/recovery.ts'
 import { advanceSnapshotWrite, compactAfterSnapshot, handleSnapshotAck, handleSnapshotChunk } from './storage/snapshots.ts'
+import { handleQueued, workOf } from './work.ts'
 
 export class PrimaryNode implements Machine {
   readonly #state: ServerState
@@ -60,6 +61,10 @@ export class PrimaryNode implements Machine {
     return this.#state.dropped
   }
 
+  workOf(_from: EndpointId, message: unknown): Work | null {
+    return workOf(this.#state, message)
+  }
+
   inspect(query: InspectQuery): unknown {
     return inspect(this.#state, query)
   }
@@ -71,7 +76,8 @@ export class PrimaryNode implements Machine {
         this.#start(input)
         return
       case 'message':
-        this.#receive(input.from, input.message)
+        if (input.queue === undefined) this.#receive(input.from, input.message)
+        else handleQueued(state, input.from, input.message, input.queue)
         return
       case 'stored':
         state.durable = Math.max(state.durable, input.upTo)

@@ -2,8 +2,9 @@
 
 import { unreachable } from '../../protocol/assert.ts'
 import { isNode } from '../../protocol/endpoint-ids.ts'
-import type { EndpointId } from '../../protocol/machine.ts'
+import type { EndpointId, QueueState } from '../../protocol/machine.ts'
 import { reached } from '../../protocol/situations.ts'
+import { queueNoticeOf } from '../shared/client/queue-notices.ts'
 import { handlePreVote, handlePreVoteReply, handleVote, handleVoteReply } from './election/election.ts'
 import { handleTimeoutNow } from './election/leadership-transfer.ts'
 import { becomeFollower, hasActiveLeader, resetElectionTimer } from './election/role-transitions.ts'
@@ -13,6 +14,7 @@ import { parseRaftMessage, type RaftPeerMessage } from './messages.ts'
 import type { RaftState } from './node-state.ts'
 import { hasActivePromise } from './reads/leader-lease.ts'
 import { handleRead, handleReadIndex, handleReadIndexReply } from './reads/read-index.ts'
+import { refuseClient } from './replication/client-refusals.ts'
 import { handleOpen, handleWrite } from './replication/client-writes.ts'
 import {
   dispatchSnapshotReply,
@@ -23,6 +25,7 @@ import {
   rejectStaleTerm,
 } from './replication/log-replication.ts'
 import { handleWithoutConsensus } from './replication/no-agreement-bug.ts'
+import { recordRefusal } from './request-reasons.ts'
 import { situations } from './situations.ts'
 import { handleSnapshot } from './snapshot/snapshot-receiver.ts'
 
@@ -48,6 +51,7 @@ export function dispatchMessage(raft: RaftState, from: EndpointId, raw: unknown)
       return
     case 'reply':
     case 'refusal':
+    case 'queued':
     case 'change-reply':
       raft.drop('not-for-a-node')
       return
@@ -149,4 +153,17 @@ function acceptLeader(raft: RaftState, from: EndpointId, term: number): boolean 
   raft.lastLeaderContactUs = raft.nowUs
   resetElectionTimer(raft)
   return true
+}
+
+/** Handles a message that the node's queue has refused or delayed. */
+export function dispatchQueued(raft: RaftState, from: EndpointId, raw: unknown, queue: QueueState): void {
+  const message = parseRaftMessage(raw)
+  if (queue !== 'refused') {
+    const notice = queueNoticeOf(message, queue.doneInUs)
+    if (notice !== null) raft.send(from, notice)
+  } else if (message?.type === 'write' || message?.type === 'read') {
+    const asked = { client: from, request: message.request, attempt: message.attempt }
+    recordRefusal(raft, asked, 'busy')
+    refuseClient(raft, asked, 'busy', message.type === 'read' || raft.attempts.refuseWrite(message, raft.incarnation))
+  }
 }

@@ -3,7 +3,7 @@
 import type { ShardOwnerFactory } from '../../models/composite-store.ts'
 import { assert, unreachable } from '../../protocol/assert.ts'
 import { QUORUM_LOST } from '../../protocol/leader-labels.ts'
-import type { Control, EndpointId, Input, InspectQuery, Machine, MachineTimer, Output, StepInput } from '../../protocol/machine.ts'
+import type { Control, EndpointId, Input, InspectQuery, Machine, MachineTimer, Output, StepInput, Work } from '../../protocol/machine.ts'
 import type { NodeMachineOptions } from '../../protocol/mode.ts'
 import type { NodeProgress } from '../../protocol/node-progress.ts'
 import { reached } from '../../protocol/situations.ts'
@@ -12,7 +12,7 @@ import { campaign, countOwnVote, requestVotes } from './election/election.ts'
 import { advanceTransfer } from './election/leadership-transfer.ts'
 import { becomeFollower, canCampaign, checkQuorumDeadlineUs, resetElectionTimer } from './election/role-transitions.ts'
 import { advanceMembership } from './membership/reconfiguration.ts'
-import { dispatchMessage } from './message-dispatch.ts'
+import { dispatchMessage, dispatchQueued } from './message-dispatch.ts'
 import { RaftState } from './node-state.ts'
 import { honourOldPromises } from './reads/leader-lease.ts'
 import {
@@ -38,6 +38,7 @@ import { recoverFromWal } from './storage/recovery.ts'
 import { inspectRaft } from './view/node-queries.ts'
 import { reachedQuorumsOf } from './view/quorums.ts'
 import { raftTimers, shownRaftState } from './view/shown-state.ts'
+import { workOf } from './work.ts'
 
 /** The range of the first election timeout, which is short so that a new cluster gets a leader quickly. */
 const FIRST_TIMEOUT_US = [20_000, 150_000] as const
@@ -119,6 +120,10 @@ export class RaftNode implements Machine {
     return this.raft.dropped
   }
 
+  workOf(_from: EndpointId, message: unknown): Work | null {
+    return workOf(this.raft, message)
+  }
+
   inspect(query: InspectQuery): unknown {
     return inspectRaft(this.raft, query)
   }
@@ -150,7 +155,8 @@ export class RaftNode implements Machine {
         this.start(input)
         return
       case 'message':
-        if (this.extension?.receive(input.from, input.message) !== true) dispatchMessage(this.raft, input.from, input.message)
+        if (input.queue !== undefined) dispatchQueued(this.raft, input.from, input.message, input.queue)
+        else if (this.extension?.receive(input.from, input.message) !== true) dispatchMessage(this.raft, input.from, input.message)
         return
       case 'stored':
         if (input.stream === 'log') this.handleSynced(input.upTo)

@@ -17,6 +17,7 @@ import type {
   Stream,
 } from '../../protocol/machine.ts'
 import { JOURNAL_EVENT, STREAMS } from '../../protocol/machine.ts'
+import type { Settings } from '../../protocol/mode.ts'
 import type { NodeProgress } from '../../protocol/node-progress.ts'
 import { isReasonEvent } from '../../protocol/recorded-reason.ts'
 import { Fifo } from '../../util/fifo-queue.ts'
@@ -34,6 +35,7 @@ import { encodeSyncMark, SYNC_MARK_BYTES } from './wal/format.ts'
 import { recoverStream } from './wal/recovery.ts'
 import { WalWriter } from './wal/writer.ts'
 import { decodeDatagram, readSendTimestamp } from './wire/envelope.ts'
+import { WorkQueue } from './work-queue.ts'
 
 /** Maximum number of inputs in a normal step. The exception is a node that wakes up late: it takes all queued inputs in one step. */
 const MAX_INPUTS = 256
@@ -58,6 +60,8 @@ export interface NodeCoreOptions {
   /** Whether the machine may address a message to its own process. Only the simulator carries such a message. */
   readonly sendsToSelf?: boolean | undefined
   readonly stampEvents?: true
+  /** The settings that give a node its capacity. Absent for a client, a helper, and a mode that uses their names itself. */
+  readonly capacitySettings?: Settings | undefined
 }
 
 /**
@@ -79,6 +83,7 @@ export class NodeCore {
   readonly #sendsToSelf: boolean
   readonly #outbox: Outbox
   readonly #inbox: Inbox
+  readonly #workQueue: WorkQueue | null
   readonly #markSlab = new SlabAllocator()
   readonly #priorityInputs = new Fifo<Input>()
   readonly #barriers: Readonly<Record<Stream, DurabilityBarrier>> = { log: new DurabilityBarrier(), bulk: new DurabilityBarrier() }
@@ -104,6 +109,9 @@ export class NodeCore {
     this.clock = new LogicalClock(id, incarnation, options.clockBug)
     this.#outbox = new Outbox({ id, runId, group, incarnation, crc32, clock: this.clock })
     this.#inbox = new Inbox((reason) => this.#dropped.add(reason))
+    const { capacitySettings } = options
+    this.#workQueue =
+      capacitySettings === undefined ? null : new WorkQueue(machine, capacitySettings, () => this.#dropped.add('inbox-full'))
   }
 
   /**
@@ -153,6 +161,7 @@ export class NodeCore {
   }
 
   control(control: Control): void {
+    if (control.type === 'set' && this.#workQueue?.set(control.name, control.value)) return
     this.#pushPriorityInput({ kind: 'control', control })
   }
 
@@ -174,9 +183,9 @@ export class NodeCore {
     return this.#priorityInputs.length + this.#inbox.length
   }
 
-  /** The time, on the `nowUs` clock, at which the next turn is due: for the machine's timer, or to send rate-limited datagrams. */
+  /** The time, on the `nowUs` clock, at which the next turn is due: for the machine's timer, for queued work, or to send rate-limited datagrams. */
   get deadlineUs(): number {
-    return Math.min(this.#deadlineUs, this.#outbox.nextUs)
+    return Math.min(this.#deadlineUs, this.#outbox.nextUs, this.#workQueue?.deadlineUs ?? Number.POSITIVE_INFINITY)
   }
 
   /** Steps the machine with the queued inputs, and returns what to send and write. If this throws AssertionFailed, the node must halt. */
@@ -243,7 +252,7 @@ export class NodeCore {
       inputs.push(input)
     }
     this.#inbox.drainInto(inputs, max, nowUs)
-    return inputs
+    return this.#workQueue?.isInUse ? this.#workQueue.pass(inputs, nowUs) : inputs
   }
 
   #step(nowUs: number, wallMs: number, inputs: readonly Input[]): void {

@@ -2,6 +2,8 @@
 
 import { writeSync } from 'node:fs'
 import { crc32 } from 'node:zlib'
+import { hasCapacity } from '../../protocol/capacity.ts'
+import { isNode } from '../../protocol/endpoint-ids.ts'
 import { leaderLabelsOf } from '../../protocol/leader-labels.ts'
 import { clockBugOf } from '../../protocol/logical-clock-bugs.ts'
 import type { EndpointId, HostTask, Machine, NextWork } from '../../protocol/machine.ts'
@@ -124,6 +126,7 @@ export class NodeProgram {
       durable: dataDir !== null,
       clockBug: clockRule,
       stampEvents: true,
+      capacitySettings: isNode(id) && hasCapacity(mode) ? this.#config.settings : undefined,
     })
     this.#core = core
     if (dataDir === null) {

@@ -187,6 +187,7 @@ export function drawUnusualValue(spec: SettingSpec, random: Random): string {
     case 'groups':
     case 'counts':
     case 'durations':
+    case 'rate':
     case 'names':
     case 'number':
     case 'text':

@@ -1,6 +1,7 @@
 /** The Dynamo client: runs one operation at a time, with idempotent retries and a causal context on each write (§4.4). */
 
 import { assert, unreachable } from '../../../protocol/assert.ts'
+import { type Capacity, longestQueueingUs, readCapacity, withSetting } from '../../../protocol/capacity.ts'
 import { isClient } from '../../../protocol/endpoint-ids.ts'
 import { type Control, type EndpointId, type InspectQuery, OPEN_SESSION, type Operation } from '../../../protocol/machine.ts'
 import type { ClientMachineOptions } from '../../../protocol/mode.ts'
@@ -47,11 +48,13 @@ export class DynamoClient extends DisklessMachine {
   #writeCount = 0
   #current: Operation | null = null
   #activeRequest: RetryingRequest | null = null
+  #capacity: Capacity
 
   constructor({ id, nodes, settings, random, zone, knowledge }: ClientMachineOptions) {
     super()
     assert(nodes.length > 0, 'a client needs a node')
     this.#id = id
+    this.#capacity = readCapacity(settings)
     this.#liveOptions = new LiveOptions(settingSpecs, parseDynamoOptions, settings)
     this.#distances = distancesOfClient({ id, settings, zone })
     this.#random = random
@@ -129,6 +132,7 @@ export class DynamoClient extends DisklessMachine {
         return
       case 'set':
         this.#liveOptions.set(control.name, control.value)
+        this.#capacity = withSetting(this.#capacity, control.name, control.value)
         return
       case 'act':
       case 'chore-done':
@@ -193,7 +197,7 @@ export class DynamoClient extends DisklessMachine {
       request: isData && zone !== null ? { ...request, zone } : request,
       longestRoundTripUs,
       deadlineUs,
-      attemptTimeoutUs: detectorUs + forwardUs,
+      attemptTimeoutUs: detectorUs + forwardUs + longestQueueingUs(this.#capacity),
       maxAlternatives: n,
       // A request to a named node starts no probes, so a lab that names every node has no background traffic from its clients.
       suspicions: target !== null && routing === 'adaptive' ? NO_SUSPICIONS : this.#suspicions,

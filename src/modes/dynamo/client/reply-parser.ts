@@ -14,6 +14,7 @@ const REFUSAL_CODES: readonly RefusalCode[] = [
   'malformed',
   'not-here',
   'overloaded',
+  'busy',
   'no-change',
   'no-member',
   'silent',

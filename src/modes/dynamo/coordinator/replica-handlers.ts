@@ -66,6 +66,10 @@ export function serveReplica(ctx: NodeContext): void {
       ctx.drop('malformed')
       return
     }
+    if (ctx.isRefusing) {
+      reply({ type: 'declined' })
+      return
+    }
     const reading = body.asHome === true && !isReplica(ctx, key) ? readAsNonReplica(ctx, key) : readLocally(ctx, key)
     reply({ type: 'copy', ...reading, other: mapMismatchOf(ctx, key, body.map) } satisfies ReplicaReadReply)
   })
@@ -80,7 +84,7 @@ function replicate(ctx: NodeContext, body: MessageBody, reply: Respond): void {
     return
   }
   const cause = body.cause === 'read-repair' ? 'read-repair' : 'replicate'
-  const stored = storeCopyOrHint(ctx, key, copy, hintFor, cause, body.durable === true)
+  const stored = ctx.isRefusing ? null : storeCopyOrHint(ctx, key, copy, hintFor, cause, body.durable === true)
   if (stored === null) reply({ type: 'declined' } satisfies ReplicateReply)
   else {
     const other = mapMismatchOf(ctx, key, body.map)

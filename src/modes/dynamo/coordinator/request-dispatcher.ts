@@ -1,5 +1,6 @@
 /** Validates each client read or write, then coordinates it or forwards it to a node that can (Dynamo §4.5). */
 
+import { describeBusy } from '../../../protocol/capacity.ts'
 import type { EndpointId } from '../../../protocol/machine.ts'
 import { reached } from '../../../protocol/situations.ts'
 import type { MessageBody, NodeContext } from '../core/node-context.ts'
@@ -71,6 +72,7 @@ class RequestDispatcher {
     const parsed = parseRequest(ctx, body)
     if (!parsed.ok) refuse(parsed.code, parsed.why)
     else if (!ctx.membership.isMember) refuse('not-here', `${ctx.id} is not a member of the ring`)
+    else if (ctx.isRefusing) refuse('busy', describeBusy(ctx.id))
     else if (this.#running >= MAX_RUNNING)
       refuse('overloaded', `${this.#running} operations are already running on the node. Try again later`)
     else {

@@ -1,6 +1,7 @@
 /** The implementation of `NodeContext`: timers, RPC, the write-ahead log and the output of each step. It contains no Dynamo logic. */
 
 import { assert } from '../../../protocol/assert.ts'
+import { isNode } from '../../../protocol/endpoint-ids.ts'
 import type { EndpointId, MachineTimer, Message, Output, Stream } from '../../../protocol/machine.ts'
 import { emptyOutput } from '../../../protocol/machine.ts'
 import type { NodeMachineOptions } from '../../../protocol/mode.ts'
@@ -9,7 +10,7 @@ import { Timers } from '../../shared/timers.ts'
 import { ZoneDistances } from '../../shared/zone-distances.ts'
 import { type DynamoBug, parseDynamoBug } from '../bugs.ts'
 import { DuplicateFilter } from '../rpc/duplicate-filter.ts'
-import { DynamoRpcCaller } from '../rpc/rpc-caller.ts'
+import { DynamoRpcCaller, type LateReply, QUEUED } from '../rpc/rpc-caller.ts'
 import { type DynamoOptions, MIN_ROUND_TRIPS, parseDynamoOptions } from '../settings.ts'
 import { encodeDynamoRecord, RecentRecords, streamOf } from '../storage/record-codec.ts'
 import { LiveRecordIndex } from '../storage/records-to-keep.ts'
@@ -61,7 +62,8 @@ export class NodeKernel implements NodeContext {
   #components: Components | null = null
   #output: Output = emptyOutput()
 
-  /** Creates the kernel of one node. Throws RangeError if the settings are invalid or `bug` names no deliberate bug. */
+  /** Creates the kernel of one node. Throws RangeError if the settings are invalid or `bug` names no deliberate bug. */ isRefusing = false
+
   constructor({ id, settings, bug, random }: NodeMachineOptions, versioningOf: (options: DynamoOptions, bug: DynamoBug) => Versioning) {
     this.id = id
     this.options = parseDynamoOptions(settings)
@@ -154,7 +156,14 @@ export class NodeKernel implements NodeContext {
     this.#waiting[stream].release(this.#durable[stream])
   }
 
-  receive(from: EndpointId, body: MessageBody): void {
+  /** A message waits in this node's queue. Neither its sender nor, if it is a reply, this node may give up on it meanwhile. */
+  onQueued(from: EndpointId, { id, re }: MessageBody, doneInUs: number): void {
+    if (typeof re === 'string') this.#rpc?.receive(from, { type: QUEUED, re, doneInUs })
+    else if (typeof id === 'string' && isNode(from)) this.send(from, { type: QUEUED, re: id, doneInUs } as Message)
+  }
+
+  /** With `isRefused`, the handler must refuse the request, since the node's queue is too long. */
+  receive(from: EndpointId, body: MessageBody, isRefused = false): void {
     if (this.#rpc?.receive(from, body) === true) return
     if (typeof body.id === 'string' && this.#duplicates.isDuplicate(from, body.id)) {
       this.drop('repeated')
@@ -165,7 +174,9 @@ export class NodeKernel implements NodeContext {
       this.drop('unknown-type')
       return
     }
+    this.isRefusing = isRefused
     serve(from, body, this.#responderFor(from, body.id))
+    this.isRefusing = false
   }
 
   takeOutput(): Output {
@@ -179,10 +190,15 @@ export class NodeKernel implements NodeContext {
     return { last: this.#positions[stream], durable: this.#durable[stream] }
   }
 
-  call(to: EndpointId, body: MessageBody, timeoutUs: number, done: (reply: MessageBody | null) => void): void {
+  call(to: EndpointId, body: MessageBody, timeoutUs: number, done: (reply: MessageBody | null) => void, onLateReply?: LateReply): void {
     assert(to !== this.id, 'a node asks others')
     assert(this.#rpc !== null, 'a node starts before it asks')
-    this.#rpc.call(to, body, Math.max(timeoutUs, MIN_ROUND_TRIPS * this.distances.roundTripUs(to)), done)
+    this.#rpc.call(to, body, Math.max(timeoutUs, MIN_ROUND_TRIPS * this.distances.roundTripUs(to)), done, onLateReply)
+  }
+
+  watchOvertaking(peer: EndpointId): () => boolean {
+    assert(this.#rpc !== null, 'a node starts before it asks')
+    return this.#rpc.watchOvertaking(peer)
   }
 
   serve(type: string, serve: RequestHandler): void {

@@ -102,9 +102,10 @@ export type DynamoReply = { readonly map?: string } & (
  * Reasons for a refusal:
  * - `siblings`: the sibling limit would be exceeded.
  * - `not-here`: the node is not a member, or found no coordinator.
+ * - `busy`: the request would wait too long in the node's queue. The client does not repeat it.
  * - `no-change`: the join or leave is not possible.
  * - `no-member`, `silent`: the node that should leave is not a member, or does not reply.
  */
-export type RefusalCode = 'siblings' | 'too-large' | 'malformed' | 'not-here' | 'overloaded' | 'no-change' | 'no-member' | 'silent'
+export type RefusalCode = 'siblings' | 'too-large' | 'malformed' | 'not-here' | 'overloaded' | 'busy' | 'no-change' | 'no-member' | 'silent'
 
 export const RETRYABLE_REFUSALS: readonly RefusalCode[] = ['not-here', 'overloaded']

@@ -6,6 +6,7 @@
 import { describeMalformedFence, parseFence } from '../../../models/fencing-token.ts'
 import { describeOperand, isOperand, storeOf } from '../../../models/operations.ts'
 import { assert } from '../../../protocol/assert.ts'
+import { describeBusy } from '../../../protocol/capacity.ts'
 import { isNode, PROBE_KEY } from '../../../protocol/endpoint-ids.ts'
 import {
   type Control,
@@ -284,6 +285,11 @@ export class LeaderClient extends DisklessMachine {
       this.incarnations.set(from, Math.max(message.life, this.incarnations.get(from) ?? 0))
     if (pending === null) return
     if (pending.silent.includes(from)) pending.silent = pending.silent.filter((node) => node !== from)
+    if (message.type === 'queued') {
+      const isAwaited = message.request === pending.request && message.attempt === pending.attempt && pending.waiting
+      if (isAwaited) pending.retryUs = this.nowUs + message.doneInUs + this.attemptTimeoutUs(pending, from)
+      return
+    }
     if (message.type !== 'change-reply' && message.request === this.inquiryRequest) {
       if (this.router.adoptNewerLeader(message.leader, message.term) && !pending.waiting) pending.retryUs = this.nowUs
       return
@@ -331,6 +337,10 @@ export class LeaderClient extends DisklessMachine {
     const { via, f } = pending.operation
     if (refusal.code === 'too-large') {
       this.complete(pending.giveUp('too-large', 'a key is at most 256 bytes, and a value at most 64 kB'))
+      return
+    }
+    if (refusal.code === 'busy') {
+      if (isLatest) this.complete(pending.giveUp('busy', describeBusy(from)))
       return
     }
     const otherLeader = refusal.leader !== from ? refusal.leader : null

@@ -68,6 +68,8 @@ export const REFUSAL_CODES = [
   /** The node is the leader, but may not serve without a valid lease. */
   'no-lease',
   'overloaded',
+  /** The request would wait too long in the node's queue. The client does not repeat it. */
+  'busy',
   'too-large',
   'stepped-down',
   'other-life',
@@ -110,6 +112,8 @@ export type NodeReply =
       /** The cluster members as this node knows them, since the client's list may be out of date. */
       readonly nodes?: readonly EndpointId[]
     }
+  /** The request waits in the node's queue, and need not be repeated for this long. */
+  | { readonly type: 'queued'; readonly request: string; readonly attempt: number; readonly doneInUs: number }
   | (ChangeProgress & {
       readonly type: 'change-reply'
       readonly request: string
@@ -170,6 +174,7 @@ export const CLIENT_MESSAGE_SCHEMAS: Readonly<Record<(ClientMessage | NodeReply)
     life: isCount,
     nodes: optional(list(nodeIdField, MAX_NODES)),
   },
+  queued: { request: nameField, attempt: isCount, doneInUs: isCount },
   'change-reply': {
     request: nameField,
     attempt: isCount,
@@ -181,6 +186,6 @@ export const CLIENT_MESSAGE_SCHEMAS: Readonly<Record<(ClientMessage | NodeReply)
   },
 }
 
-const { reply, refusal, 'change-reply': changeReply } = CLIENT_MESSAGE_SCHEMAS
+const { reply, refusal, queued, 'change-reply': changeReply } = CLIENT_MESSAGE_SCHEMAS
 
-export const parseNodeReply = messageParser<NodeReply>({ reply, refusal, 'change-reply': changeReply })
+export const parseNodeReply = messageParser<NodeReply>({ reply, refusal, queued, 'change-reply': changeReply })

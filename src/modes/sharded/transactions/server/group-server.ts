@@ -3,7 +3,7 @@
 import type { KvStore } from '../../../../models/kv-store.ts'
 import { TRANSACTION_STEP } from '../../../../models/operations.ts'
 import { assert } from '../../../../protocol/assert.ts'
-import type { EndpointId, InspectQuery, Machine, MachineTimer, Output, StepInput } from '../../../../protocol/machine.ts'
+import type { EndpointId, InspectQuery, Machine, MachineTimer, Output, StepInput, Work } from '../../../../protocol/machine.ts'
 import type { NodeMachineOptions } from '../../../../protocol/mode.ts'
 import type { NodeProgress } from '../../../../protocol/node-progress.ts'
 import { MS } from '../../../../protocol/time.ts'
@@ -118,6 +118,10 @@ export class GroupServer implements Machine, RaftExtension {
 
   get dropped(): ReadonlyMap<string, number> {
     return this.#node.dropped
+  }
+
+  workOf(from: EndpointId, message: unknown): Work | null {
+    return this.#node.workOf(from, message)
   }
 
   inspect(query: InspectQuery): unknown {
