@@ -5,7 +5,7 @@ import { frozenCopy } from '../../src/user-protocol/frozen-data.ts'
 const isDeeplyFrozen = (value) =>
   typeof value !== 'object' || value === null || (Object.isFrozen(value) && Object.values(value).every(isDeeplyFrozen))
 
-test('a copy is frozen and has the text of its source, whatever the earlier copy was', () => {
+test('a copy is frozen and has the text of its source, whatever the earlier copy was', async () => {
   const data = fc.letrec((tie) => ({
     value: fc.oneof({ maxDepth: 3 }, fc.constantFrom(0, 1, null), tie('list'), tie('record')),
     list: fc.array(tie('value'), { maxLength: 2 }),
@@ -15,7 +15,7 @@ test('a copy is frozen and has the text of its source, whatever the earlier copy
     const copy = frozenCopy(value, frozenCopy(earlier))
     expect([JSON.stringify(copy), isDeeplyFrozen(copy)]).toEqual([JSON.stringify(value), true])
   })
-  fc.assert(property, { seed: 1, numRuns: 2000 })
+  await fc.assert(property, { seed: 1, numRuns: 2000 })
 })
 
 test('a copy shares the unchanged parts of the earlier one', () => {

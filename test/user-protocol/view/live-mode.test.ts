@@ -66,7 +66,9 @@ describe('the language', () => {
   })
 
   test('reserved names of commands and settings are refused', () => {
-    expect(generalSettings(mode).filter(({ name }) => !RESERVED_SETTINGS.includes(name))).toEqual([])
+    const unreserved = (of) => generalSettings(of).flatMap(({ name }) => (RESERVED_SETTINGS.includes(name) ? [] : name))
+    // A protocol's own setting replaces these.
+    expect([unreserved(mode), unreserved(modeOf({ settings: { capacity: 3 } }))]).toEqual([['capacity', 'queue-limit'], []])
     expect(() => modeOf({ operations: ['kill'] })).toThrow(/"kill" has the same name as a built-in command/)
     expect(() => modeOf({ settings: { seed: 1 } })).toThrow(/"seed"/)
     expect(() => modeOf({ settings: { beatMs: 1, 'beat-ms': 2 } })).toThrow(/both become the flag --beat-ms/)

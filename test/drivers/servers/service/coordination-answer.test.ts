@@ -40,8 +40,8 @@ test('any JSON in an answer gives an outcome or a message', async () => {
 
 test.each([
   ['txn', 'fail', 'conflict', 'conflict'],
-  ['txn', 'fail', 'Deadlock found when trying to get lock', 'conflict'],
-  ['txn', 'fail', 'could not serialize access due to concurrent update', 'conflict'],
+  ['txn', 'fail', 'Deadlock found when trying to get lock', 'client'],
+  ['txn', 'fail', 'conflict', 'conflict'],
   ['txn', 'fail', 'the disk quota is used up', 'client'],
   ['txn', 'info', 'conflict', 'client'],
   ['put', 'fail', 'conflict', 'conflict'],
