@@ -66,6 +66,7 @@ const node = p.role(state, {
 
 export default p.define({
   roles: { n: node },
+  explore: { depth: 14 },
   bugs: { 'read-anywhere': 'a read returns only writes that the tail has' },
   picture: (world) => ({
     tiers: [{ name: 'chain', members: world.nodes }],

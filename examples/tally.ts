@@ -17,6 +17,7 @@ const server = p.role(state, {
 
 export default p.define({
   roles: { n: server },
+  explore: { depth: 11 },
   client: { route: () => 'n1' },
   about: { claim: 'keep one tally each', glossary: { tally: 'The sum of all amounts that a server has counted.' } },
   settings: { maxAmount: { default: 100, kind: 'count', help: 'the largest amount' } },

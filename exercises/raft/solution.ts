@@ -240,4 +240,5 @@ export default p.define({
     'vote-not-persisted': 'a vote survives a restart',
   },
   ...stages[2].rules,
+  explore: { ...stages[2].rules.explore, depth: 7 },
 })

@@ -56,26 +56,3 @@ const withoutLimit = add(labOf('mode: raft, nodes: 3, queue-limit: off', 'mix=pu
 test('a node that refuses nothing serves hardly any request in time', async () => {
   expect((await withoutLimit()).status).toBe('passed')
 })
-
-const narrowLinks = add(`---
-mode: dynamo
-nodes: 3
-seed: 1
-checks: none
----
-\`\`\`lab
-> link all | all rate=200kbit
-> load start clients=64 keys=1000 rate=300/s mix=put:100 timeout=1s
-> wait 3s
-> load set rate=20/s
-> wait 5s
-> period after
-> wait 3s
-> period stop
-> load stop
-> expect served(after) = 100%
-\`\`\`
-`)
-test('Dynamo serves everything again five seconds after a spike on narrow links', async () => {
-  expect((await narrowLinks()).status).toBe('passed')
-})

@@ -17,7 +17,7 @@ import { confirmedMapDigest, FormerReplicas, type MapMismatch, parseMapMismatch 
 import { quorumTallyOf } from './quorum-tally.ts'
 import { ReadRepair, type ReadResponder } from './read-repair.ts'
 import { MAX_SUBSTITUTES, type ReplicaReadRequest, type ReplicaReadResult, readLocally } from './replica-handlers.ts'
-import { callWithRetry, MAX_FALLBACKS } from './replica-retry.ts'
+import { callWithRetry, MAX_FALLBACKS, MAX_TRIES } from './replica-retry.ts'
 import type { ValidRequest } from './request-parser.ts'
 import type { RequestReasons } from './request-reasons.ts'
 import { type QuorumTarget, type TargetPlan, takeFallback } from './target-selection.ts'
@@ -109,7 +109,7 @@ class GetCoordinator {
       const isBehind = reply.other !== null && reply.other.changes < this.#ctx.membership.history.length
       this.#onReading(target, slot, isBehind ? { ...reply, arriving: null } : reply, sources)
     }
-    callWithRetry(this.#ctx, target.node, { ...message }, onEnd, () => {
+    callWithRetry(this.#ctx, target.node, { ...message }, onEnd, MAX_TRIES, () => {
       if (this.#decidedUs === null) this.#reasons.onTimeout(target.node, this.#quorum.needed)
     })
   }

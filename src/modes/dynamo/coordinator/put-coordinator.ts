@@ -16,7 +16,7 @@ import { sanitizeForDisplay } from '../view/text-format.ts'
 import { confirmedMapDigest, FormerReplicas, parseMapMismatch } from './former-replica-detection.ts'
 import { quorumTallyOf } from './quorum-tally.ts'
 import { localCopyOf, maxWriteQuorumFor, type ReplicateRequest, storeCopyOrHint } from './replica-handlers.ts'
-import { callWithRetry, MAX_FALLBACKS } from './replica-retry.ts'
+import { callWithRetry, MAX_FALLBACKS, MAX_TRIES } from './replica-retry.ts'
 import type { ValidRequest } from './request-parser.ts'
 import type { RequestReasons } from './request-reasons.ts'
 import { type QuorumTarget, type TargetPlan, takeFallback } from './target-selection.ts'
@@ -185,7 +185,7 @@ class PutCoordinator {
       this.#formerReplicas.recordReply(target.node, other)
       this.#ack(target, counts)
     }
-    callWithRetry(this.#ctx, target.node, { ...body }, onEnd, () => {
+    callWithRetry(this.#ctx, target.node, { ...body }, onEnd, MAX_TRIES, () => {
       if (this.#decidedUs === null) this.#reasons.onTimeout(target.node, this.#quorum.needed)
     })
   }

@@ -74,7 +74,7 @@ export class RequestForwarder {
     })
   }
 
-  /** Waits for the outcome and lets the failure detector watch the coordinator, because the outcome is lost if it crashes. */
+  /** Waits for the outcome and pings the coordinator meanwhile, because the outcome is lost if it crashes. */
   #awaitOutcome(to: EndpointId, token: string, waitsLeft: number): void {
     const ctx = this.#ctx
     ctx.after('forward-wait', ctx.options.detectorUs, () => {
@@ -84,7 +84,7 @@ export class RequestForwarder {
         entry.done('silent')
         return
       }
-      ctx.detector.recordRequest(to)
+      ctx.call(to, { type: 'ping' }, ctx.options.detectorUs, () => {})
       this.#awaitOutcome(to, token, waitsLeft - 1)
     })
   }

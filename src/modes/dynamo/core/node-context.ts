@@ -46,15 +46,7 @@ export interface NodeContext {
    * Sends a request, and calls `done` once with the reply or with null on timeout. The failure detector is told of the request and its
    * reply.
    */
-  call(
-    to: EndpointId,
-    body: MessageBody,
-    timeoutUs: number,
-    done: (reply: MessageBody | null) => void,
-    onLateReply?: (reply: MessageBody) => void,
-  ): void
-  /** Call right after `call`. Returns a test of whether the peer has answered a later call. */
-  watchOvertaking(peer: EndpointId): () => boolean
+  call(to: EndpointId, body: MessageBody, timeoutUs: number, done: (reply: MessageBody | null) => void): void
   /** Whether the request that is being handled must be refused, because it would wait too long in the node's queue. */
   readonly isRefusing: boolean
   /** Registers the single handler for requests of this type. */

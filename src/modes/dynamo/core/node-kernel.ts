@@ -10,7 +10,7 @@ import { Timers } from '../../shared/timers.ts'
 import { ZoneDistances } from '../../shared/zone-distances.ts'
 import { type DynamoBug, parseDynamoBug } from '../bugs.ts'
 import { DuplicateFilter } from '../rpc/duplicate-filter.ts'
-import { DynamoRpcCaller, type LateReply, QUEUED } from '../rpc/rpc-caller.ts'
+import { DynamoRpcCaller, QUEUED } from '../rpc/rpc-caller.ts'
 import { type DynamoOptions, MIN_ROUND_TRIPS, parseDynamoOptions } from '../settings.ts'
 import { encodeDynamoRecord, RecentRecords, streamOf } from '../storage/record-codec.ts'
 import { LiveRecordIndex } from '../storage/records-to-keep.ts'
@@ -62,8 +62,9 @@ export class NodeKernel implements NodeContext {
   #components: Components | null = null
   #output: Output = emptyOutput()
 
-  /** Creates the kernel of one node. Throws RangeError if the settings are invalid or `bug` names no deliberate bug. */ isRefusing = false
+  isRefusing = false
 
+  /** Creates the kernel of one node. Throws RangeError if the settings are invalid or `bug` names no deliberate bug. */
   constructor({ id, settings, bug, random }: NodeMachineOptions, versioningOf: (options: DynamoOptions, bug: DynamoBug) => Versioning) {
     this.id = id
     this.options = parseDynamoOptions(settings)
@@ -190,15 +191,10 @@ export class NodeKernel implements NodeContext {
     return { last: this.#positions[stream], durable: this.#durable[stream] }
   }
 
-  call(to: EndpointId, body: MessageBody, timeoutUs: number, done: (reply: MessageBody | null) => void, onLateReply?: LateReply): void {
+  call(to: EndpointId, body: MessageBody, timeoutUs: number, done: (reply: MessageBody | null) => void): void {
     assert(to !== this.id, 'a node asks others')
     assert(this.#rpc !== null, 'a node starts before it asks')
-    this.#rpc.call(to, body, Math.max(timeoutUs, MIN_ROUND_TRIPS * this.distances.roundTripUs(to)), done, onLateReply)
-  }
-
-  watchOvertaking(peer: EndpointId): () => boolean {
-    assert(this.#rpc !== null, 'a node starts before it asks')
-    return this.#rpc.watchOvertaking(peer)
+    this.#rpc.call(to, body, Math.max(timeoutUs, MIN_ROUND_TRIPS * this.distances.roundTripUs(to)), done)
   }
 
   serve(type: string, serve: RequestHandler): void {

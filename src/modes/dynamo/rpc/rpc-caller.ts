@@ -1,7 +1,6 @@
 /** The caller's side of request/reply RPC. Every call completes exactly once, with a reply or a timeout. */
 
 import type { EndpointId } from '../../../protocol/machine.ts'
-import { BoundedMap } from '../../../util/bounded-map.ts'
 import { readCount } from '../../../util/schema.ts'
 import type { Timers } from '../../shared/timers.ts'
 import type { MessageBody } from '../core/node-context.ts'
@@ -11,11 +10,8 @@ interface PendingCall {
   readonly body: MessageBody
   done(reply: MessageBody | null): void
   readonly timeoutUs: number
-  readonly onLateReply: LateReply | undefined
   cancelTimeout(): void
 }
-
-export type LateReply = (reply: MessageBody) => void
 
 /** The type of a preliminary reply: the request waits in the peer's queue for `doneInUs`. */
 export const QUEUED = 'queued'
@@ -35,10 +31,6 @@ const MAX_PENDING_CALLS = 8_192
 export class DynamoRpcCaller {
   readonly #options: DynamoRpcOptions
   readonly #pending = new Map<string, PendingCall>()
-  /** The calls that have timed out, and whose caller can still use a reply. */
-  readonly #late = new BoundedMap<string, PendingCall>(MAX_PENDING_CALLS)
-  /** For each peer, the highest number of a call that it has answered. */
-  readonly #newestAnswered = new Map<EndpointId, number>()
   #sequence = 0
 
   constructor(options: DynamoRpcOptions) {
@@ -51,30 +43,22 @@ export class DynamoRpcCaller {
     return Object.fromEntries([...this.#pending].map(([id, call]) => [id, describe(call)]))
   }
 
-  /** Sends a request. `done` is always called asynchronously, with the reply or with null on timeout. `onLateReply` gets each later reply. */
-  call(to: EndpointId, body: MessageBody, timeoutUs: number, done: (reply: MessageBody | null) => void, onLateReply?: LateReply): void {
+  /** Sends a request. `done` is always called asynchronously, with the reply or with null on timeout. */
+  call(to: EndpointId, body: MessageBody, timeoutUs: number, done: (reply: MessageBody | null) => void): void {
     const { idPrefix, timers, send } = this.#options
     if (this.#pending.size >= MAX_PENDING_CALLS) {
       timers.after('rpc-overload', 0, () => done(null))
       return
     }
     const id = `${idPrefix}.${++this.#sequence}`
-    this.#pending.set(id, { to, body, done, timeoutUs, onLateReply, cancelTimeout: this.#startTimeout(id, timeoutUs) })
+    this.#pending.set(id, { to, body, done, timeoutUs, cancelTimeout: this.#startTimeout(id, timeoutUs, done) })
     send(to, { ...body, id })
   }
 
-  /** Returns a test of whether the peer has answered a call that follows the newest one so far. That one is then not merely on its way. */
-  watchOvertaking(peer: EndpointId): () => boolean {
-    const sequence = this.#sequence
-    return () => (this.#newestAnswered.get(peer) ?? 0) > sequence
-  }
-
-  #startTimeout(id: string, timeoutUs: number): () => void {
+  #startTimeout(id: string, timeoutUs: number, done: PendingCall['done']): () => void {
     return this.#options.timers.after('rpc-timeout', timeoutUs, () => {
-      const call = this.#pending.get(id)
       this.#pending.delete(id)
-      if (call?.onLateReply !== undefined) this.#late.getOrInsert(id, call)
-      call?.done(null)
+      done(null)
     })
   }
 
@@ -82,26 +66,17 @@ export class DynamoRpcCaller {
   receive(from: EndpointId, body: MessageBody): boolean {
     if (typeof body.re !== 'string') return false
     const call = this.#pending.get(body.re)
-    const { idPrefix } = this.#options
-    if (!body.re.startsWith(idPrefix) || body.re[idPrefix.length] !== '.') return true
-    const sequence = Number(body.re.slice(idPrefix.length + 1))
-    if (sequence > (this.#newestAnswered.get(from) ?? 0)) this.#newestAnswered.set(from, sequence)
     // A late reply still proves that the peer is alive.
-    if (call === undefined) this.#options.onReply(from)
-    if (call === undefined && body.type !== QUEUED) this.#receiveLate(from, body.re, body)
+    if (call === undefined && body.re.startsWith(`${this.#options.idPrefix}.`)) this.#options.onReply(from)
     if (call === undefined || call.to !== from) return true
     call.cancelTimeout()
     this.#options.onReply(from)
-    if (body.type === QUEUED) call.cancelTimeout = this.#startTimeout(body.re, (readCount(body.doneInUs) ?? 0) + call.timeoutUs)
-    else {
-      this.#pending.delete(body.re)
-      call.done(body)
+    if (body.type === QUEUED) {
+      call.cancelTimeout = this.#startTimeout(body.re, (readCount(body.doneInUs) ?? 0) + call.timeoutUs, call.done)
+      return true
     }
+    this.#pending.delete(body.re)
+    call.done(body)
     return true
-  }
-
-  #receiveLate(from: EndpointId, id: string, reply: MessageBody): void {
-    const call = this.#late.get(id)
-    if (call?.to === from) call.onLateReply?.(reply)
   }
 }
