@@ -58,7 +58,8 @@ test('a pass says if most operations ended as unknown', async () => {
         "workload: ({ random }) => ({ f: random.chance(0.03) ? 'hello' : 'census' }), recovers: { mayWait: ['census'] }, operations:",
       ),
   )
-  expect(await run('sim --mode ./rare.ts --seeds 1..2 --jobs 1')).toMatchObject({
+  // A range of seeds would have no verdict, since no census succeeds.
+  expect(await run('sim --mode ./rare.ts --seeds 1')).toMatchObject({
     code: 0,
     out: expect.stringMatching(/\d+ of \d+ operations.*workload/),
   })
