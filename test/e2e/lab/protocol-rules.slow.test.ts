@@ -95,7 +95,7 @@ describe('simulated only', LONG, () => {
   )
 
   test('rounds of chaos accuse no right rule on states, events and clients', { tags: 'deep' }, async () => {
-    expect(await run('chaos --mode ./tickets.js --simulated --seed 1 --rounds 2')).toMatchObject(VALID)
+    expect(await run('chaos --mode ./tickets.js --simulated --seed 1 --rounds 2 --set lines=1')).toMatchObject(VALID)
   })
 
   test('past the limit on events, the rules that read them are left out, and the lab has no verdict', { tags: 'deep' }, async () => {
