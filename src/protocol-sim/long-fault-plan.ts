@@ -19,7 +19,7 @@ const BLOCKING_CLIENT_COUNTS = [0, 1, Number.POSITIVE_INFINITY, Number.POSITIVE_
 const SECOND_ROUND_CHANCE = 0.3
 /** The extra fault lasts for this multiple of the longest timer, so that clients meet the timer's effect. */
 const EXTRA_LENGTH = 1.5
-/** The budget of the extra fault in every 24th seed: about ten seconds of processor time. */
+/** The budget of the extra fault in every 24th seed, in steps of the simulator. */
 const MAX_EXTRA_STEPS = 1_000_000
 
 export function drawLongFaults(program: Program, seed: number, cluster: ObservedCluster): LongFaultPlan | null {
